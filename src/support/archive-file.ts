@@ -1,4 +1,4 @@
-import { linkSync, lstatSync, renameSync } from 'node:fs';
+import { closeSync, linkSync, openSync, renameSync } from 'node:fs';
 import { resolveLinkTarget } from './link-target.ts';
 
 /**
@@ -10,16 +10,22 @@ import { resolveLinkTarget } from './link-target.ts';
 export function archiveFile(path: string): string {
   const target = resolveLinkTarget(path);
   for (let suffix = 1; ; suffix++) {
-    const archivePath = `${target}.${suffix}`;
     try {
-      // A hard link fails if the name is taken, whereas a rename would overwrite the other file.
-      linkSync(target, archivePath);
-      return archivePath;
-    } catch {
-      if (lstatSync(archivePath, { throwIfNoEntry: false })) continue;
-      // The name is free, so this file system probably does not support hard links.
-      renameSync(target, archivePath);
-      return archivePath;
+      keepAs(target, `${target}.${suffix}`);
+      return `${target}.${suffix}`;
+    } catch (error) {
+      if ((error as NodeJS.ErrnoException).code !== 'EEXIST') throw error;
     }
+  }
+}
+
+/** Fails if the new name is taken, whereas a plain rename would overwrite the other file. */
+function keepAs(path: string, newPath: string): void {
+  try {
+    linkSync(path, newPath);
+  } catch {
+    // Some file systems have no hard links. Any other cause makes one of these calls fail too.
+    closeSync(openSync(newPath, 'wx'));
+    renameSync(path, newPath);
   }
 }

@@ -20,7 +20,7 @@ Exit status: 0 stopped, 1 a node failed or was killed, 2 bad input.`,
 Example:
   synod status --config synod-cluster/n1.json
 
-Exit status: 0 all nodes respond and agree on the leader, and the voters are connected, 1 otherwise (the store may still be available), 2 bad input.`,
+Exit status: 0 all nodes respond, belong to one cluster and agree on the leader, and the voters are connected, 1 otherwise (the store may still be available), 2 bad input.`,
   reconfigure: `
 Examples:
   synod reconfigure remove n2 --config n1.json
@@ -32,6 +32,7 @@ Exit status: 0 done, 1 refused, 2 bad input, 3 incomplete (run the same command 
 Example:
   synod backup store.backup --config n1.json
 
+An earlier backup with other content is kept as store.backup.1, or under the next free number.
 Exit status: 0 written, 1 no node could provide every acknowledged write, 2 bad input.`,
   restore: `
 Example:
@@ -112,6 +113,7 @@ function addStoreCommands(synod: Command, lazy: LazyAction): void {
     .description('write a consistent snapshot of a running store to a file')
     .argument('<file>', 'output file')
     .requiredOption('--config <file>', 'configuration of any node')
+    .option('--replace', 'overwrite an earlier backup, instead of keeping it under the next free number')
     .option('--without-majority', 'if no majority runs, accept a backup that may lack acknowledged writes')
     .option('--json', 'print one JSON object')
     .option('--quiet', 'print no progress')

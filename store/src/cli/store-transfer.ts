@@ -5,14 +5,12 @@ import { type OutputOptions, withProgress } from '../../../src/report/progress.t
 import { print, printJson } from '../../../src/report/terminal.ts';
 import { InputError, toSingleLine } from '../../../src/support/input-error.ts';
 import { formatCount, formatInteger } from '../../../src/support/words.ts';
-import { fetchWithPermit } from '../key-value/http/permit.ts';
+import { fetchWithPermit, toStoreSecret } from '../key-value/http/permit.ts';
 import type { NodeStatus } from '../key-value/http/status.ts';
 import { STORE_PATH } from '../key-value/http/store.ts';
 import type { BackupHeader } from '../key-value/node/backup.ts';
 import { type NodeConfig, readConfig } from '../key-value/node/config.ts';
-import { readCertificates } from '../node/net/certificates.ts';
-import { toClientTls } from '../node/net/connection.ts';
-import { fetchClusterStatus, type StatusResult, WRONG_KEY } from './survey.ts';
+import { fetchClusterStatus, readClientTls, type StatusResult, WRONG_KEY } from './survey.ts';
 
 export type TransferOptions = OutputOptions & { readonly config: string };
 export type RespondingNode = StatusResult & { readonly status: NodeStatus };
@@ -21,18 +19,21 @@ export type RespondingNode = StatusResult & { readonly status: NodeStatus };
 export class TransferError extends Error {}
 
 export class StoreClient {
-  private readonly config: NodeConfig;
+  readonly config: NodeConfig;
   private readonly tls: ConnectionOptions | undefined;
 
   constructor(configFile: string) {
     this.config = readConfig(configFile);
-    const { peers } = this.config.tls;
-    this.tls = peers && toClientTls(readCertificates(peers));
+    this.tls = readClientTls(this.config);
   }
 
-  /** Tests no keys, so that a mistyped key is refused instead of selecting the one stale node that shares the typo. */
-  survey(): Promise<StatusResult[]> {
-    return fetchClusterStatus({ cluster: this.config.cluster, nodes: this.config.nodes });
+  /** @throws InputError if the key is mistyped, even if one stale node shares the typo */
+  async survey(): Promise<StatusResult[]> {
+    const results = await fetchClusterStatus(this.config);
+    const refusing = results.filter(({ hasOtherKey }) => hasOtherKey).length;
+    if (refusing > 0 && refusing >= results.filter(({ status }) => status).length)
+      throw new InputError(WRONG_KEY);
+    return results;
   }
 
   /**
@@ -43,18 +44,14 @@ export class StoreClient {
   async request({ id, http, status }: RespondingNode, body?: string): Promise<Response> {
     if (this.tls && !status.encryptsBackups)
       throw new TransferError(
-        `${id} cannot encrypt the data, because it runs Synod 0.11.0 or has no tls.peers: to send the data in clear text over a network that you trust, use a copy of the configuration without "tls"`,
+        `${id} cannot encrypt the data, because it has no tls.peers: to send the data in clear text over a network that you trust, use a copy of the configuration without "tls"`,
       );
     if (!this.tls && status.encryptsBackups)
       throw new InputError(`tls: peers: missing: expected the files for TLS, because ${id} has them`);
-    const method = body === undefined ? 'GET' : 'POST';
-    const response = await fetchWithPermit(
-      this.config,
-      `http://${http}${STORE_PATH}`,
-      method,
+    const response = await fetchWithPermit(toStoreSecret(this.config), `http://${http}${STORE_PATH}`, {
       body,
-      this.tls,
-    ).catch((error: Error) => {
+      tls: this.tls,
+    }).catch((error: Error) => {
       const hint = this.tls
         ? ' (the nodes must accept the certificate of tls.peers, and its ca must have signed theirs)'
         : '';
@@ -68,18 +65,28 @@ export class StoreClient {
 export const describeBackup = ({ keys, cluster, slot }: BackupHeader): string =>
   `${formatCount(keys, 'key')} of the cluster ${JSON.stringify(cluster)} as of slot ${formatInteger(slot)}`;
 
+interface TransferResult {
+  /** Undefined if the transfer has failed. */
+  readonly header?: BackupHeader;
+  readonly text: string;
+  /** The path at which a backup has kept the earlier file. */
+  readonly keptAs?: string | undefined;
+}
+
 /** Runs a backup or a restore with a progress line, prints the result, and returns the exit status. */
 export async function runTransfer(
   options: TransferOptions,
-  transfer: (showProgress: (text: string) => void) => Promise<{ header: BackupHeader; text: string }>,
+  transfer: (showProgress: (text: string) => void) => Promise<TransferResult>,
 ): Promise<number> {
-  const { header, text } = await withProgress(options, ({ note }) => transfer(note)).catch((error) => {
-    if (error instanceof TransferError) return { header: undefined, text: error.message };
-    throw error;
-  });
+  const { header, text, keptAs } = await withProgress(options, ({ note }) => transfer(note)).catch(
+    (error): TransferResult => {
+      if (error instanceof TransferError) return { text: error.message };
+      throw error;
+    },
+  );
 
   const succeeded = header !== undefined;
-  if (options.json) printJson({ done: succeeded, text, ...header });
+  if (options.json) printJson({ done: succeeded, text, ...header, keptAs });
   else print(`${succeeded ? '✓' : '✗'} ${text}`);
   return succeeded ? 0 : 1;
 }

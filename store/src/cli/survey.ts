@@ -1,17 +1,29 @@
 /** Collects the status of a cluster's nodes over HTTP, for the commands that operate the store. */
 
+import type { ConnectionOptions } from 'node:tls';
 import { toSingleLine } from '../../../src/support/input-error.ts';
 import { fetchFromNode } from '../key-value/http/fetch.ts';
 import { MEMBERS_PATH, signMembershipRequest } from '../key-value/http/members.ts';
+import { fetchWithPermit, toStatusSecret } from '../key-value/http/permit.ts';
 import type { NodeStatus } from '../key-value/http/status.ts';
 import type { NodeConfig } from '../key-value/node/config.ts';
 import type { Addresses, NodeId } from '../node/contracts/interfaces.ts';
+import { readCertificates } from '../node/net/certificates.ts';
+import { toClientTls } from '../node/net/connection.ts';
+import { findRemoteAddress } from '../node/net/loopback.ts';
 
 const REQUEST_TIMEOUT_MS = 2000;
 /** An empty request tests a node's key: the node authenticates the request first, and changes nothing. */
 const EMPTY_CHANGE = '{}';
 
 export const WRONG_KEY = 'key: expected the key of the running cluster';
+
+/** What a command needs to be answered by the nodes of a cluster. */
+type Credentials = Pick<NodeConfig, 'cluster' | 'key' | 'tls'>;
+
+/** @throws InputError if the files of `tls.peers` cannot be used */
+export const readClientTls = ({ tls }: Pick<NodeConfig, 'tls'>): ConnectionOptions | undefined =>
+  tls.peers ? toClientTls(readCertificates(tls.peers)) : undefined;
 
 /** The status of a node, or the reason why it could not be fetched. */
 export interface StatusResult {
@@ -26,23 +38,22 @@ export interface StatusResult {
   readonly hasTimedOut?: boolean;
   /** Whether the request failed because something other than the expected node responded. */
   readonly isStranger?: boolean;
-  /** Whether that stranger has the expected names, but another key. */
+  /** Whether that stranger refuses the key. */
   readonly hasOtherKey?: boolean;
 }
 
 /**
  * Fetches the status of every node in a configuration, and then of any further members that these nodes
- * report. Returns the results in the order n1, n2, ... Without a `key`, no node's key is tested.
+ * report. Returns the results in the order n1, n2, ...
  */
 export async function fetchClusterStatus(
-  config: Pick<NodeConfig, 'cluster' | 'nodes'> & Partial<Pick<NodeConfig, 'key'>>,
+  config: Credentials & Pick<NodeConfig, 'nodes'>,
 ): Promise<StatusResult[]> {
-  const { cluster, key, nodes } = config;
   const ask = async ([id, { http }]: [NodeId, Addresses]) => {
-    const result = await fetchMemberStatus(cluster, id, http);
-    return key === undefined || !result.status ? result : await testKey({ cluster, key }, result);
+    const result = await fetchMemberStatus(config, id, http);
+    return result.status ? await testKey(config, result) : result;
   };
-  const configuredNodes = new Map<NodeId, Addresses>(Object.entries(nodes));
+  const configuredNodes = new Map<NodeId, Addresses>(Object.entries(config.nodes));
   const results = await Promise.all([...configuredNodes].map(ask));
   // A member's addresses are null if the replicated log does not record them.
   const reportedMembers = results.flatMap(({ status }) => Object.entries(status?.members.nodes ?? {}));
@@ -59,22 +70,22 @@ export async function fetchClusterStatus(
     .map((result) => withoutDeniedLinks(result, all));
 }
 
-/** Drops the status of a node that does not accept the key, because another cluster may have the same name. */
-async function testKey(
-  config: Pick<NodeConfig, 'cluster' | 'key'>,
-  result: StatusResult,
-): Promise<StatusResult> {
+/** A node on this machine gives its status to anyone, and may belong to another cluster with the same name. */
+async function testKey(config: Credentials, result: StatusResult): Promise<StatusResult> {
   const { id, http } = result;
   const response = await postMembers(config, http, EMPTY_CHANGE);
   if (!response) return { id, http, status: null, problem: 'it has stopped responding', hasTimedOut: true };
-  if (response.status !== 401) return result;
+  return response.status === 401 ? toKeyRefusal(id, http) : result;
+}
+
+function toKeyRefusal(id: NodeId, http: string | undefined): StatusResult {
   const problem = `the node at ${http} has a different "key"`;
   return { id, http, status: null, problem, isStranger: true, hasOtherKey: true };
 }
 
 /**
  * Removes the connections that the peer does not report too. A node reports a link that works in only one
- * direction until it notices that, and a node of 0.11.0 never notices if the connection stays open.
+ * direction until it notices that.
  */
 function withoutDeniedLinks(result: StatusResult, all: readonly StatusResult[]): StatusResult {
   const { id, status } = result;
@@ -107,11 +118,12 @@ export function pickMostUpToDateNode(
 
 /** Fetches the status of one node, and checks who responds: the address of a lost node may have been given to another. */
 export async function fetchMemberStatus(
-  cluster: string,
+  config: Credentials,
   id: NodeId,
   http: string | undefined,
 ): Promise<StatusResult> {
-  const result = await fetchStatus(id, http);
+  const { cluster } = config;
+  const result = await fetchStatus(config, id, http);
   const { status } = result;
   if (result.problem !== null || (status?.id === id && status.cluster === cluster)) return result;
   const problem =
@@ -122,36 +134,45 @@ export async function fetchMemberStatus(
 }
 
 /** Fetches the status of whoever responds at an address. A failure is returned in `problem` instead of being thrown. */
-export async function fetchStatus(id: NodeId, http: string | undefined): Promise<StatusResult> {
+export async function fetchStatus(
+  config: Credentials,
+  id: NodeId,
+  http: string | undefined,
+): Promise<StatusResult> {
   if (http === undefined) return { id, http, status: null, problem: 'it has no http address' };
   const signal = AbortSignal.timeout(REQUEST_TIMEOUT_MS);
   try {
-    const response = await fetchFromNode(`http://${http}/status`, { signal });
+    const ask = (tls?: ConnectionOptions) =>
+      fetchWithPermit(toStatusSecret(config), `http://${http}/status`, { signal, tls });
+    // A node on this machine needs no certificate, so `status` can still say there that a certificate has expired.
+    let response = await ask();
+    if (response.status === 403 && !config.tls.peers)
+      throw new Error('it needs TLS, but the configuration has no tls.peers');
+    if (response.status === 403) response = await ask(readClientTls(config));
+    if (response.status === 401) return toKeyRefusal(id, http);
     return { id, http, status: (await response.json()) as NodeStatus, problem: null };
   } catch (error) {
     const { message, cause } = error as Error;
     const problem = cause instanceof Error ? cause.message || message : message;
-    return { id, http, status: null, problem, hasTimedOut: signal.aborted };
+    return { id, http, status: null, problem: toSingleLine(problem), hasTimedOut: signal.aborted };
   }
 }
 
 /** Sends an authenticated request for a change to a node. Returns undefined if the node does not respond. */
 export function postMembers(
-  { key, cluster }: Pick<NodeConfig, 'cluster' | 'key'>,
+  config: Credentials,
   httpAddress: string | undefined,
   body: string,
 ): Promise<Response | undefined> {
   return fetchFromNode(`http://${httpAddress}${MEMBERS_PATH}`, {
     method: 'POST',
-    headers: { authorization: signMembershipRequest(key, cluster, body) },
+    headers: { authorization: signMembershipRequest(config.key, config.cluster, body) },
     body,
+    tls: findRemoteAddress([httpAddress]) ? readClientTls(config) : undefined,
     signal: AbortSignal.timeout(REQUEST_TIMEOUT_MS),
   }).catch(() => undefined);
 }
 
-export async function refusesKey(
-  config: Pick<NodeConfig, 'cluster' | 'key'>,
-  http: string | undefined,
-): Promise<boolean> {
+export async function refusesKey(config: Credentials, http: string | undefined): Promise<boolean> {
   return (await postMembers(config, http, EMPTY_CHANGE))?.status === 401;
 }

@@ -15,7 +15,7 @@ import { listSettingsWarnings } from '../node/runtime/settings.ts';
 import { serveHttp } from './http/server.ts';
 import { replyLengths } from './machine/machine.ts';
 import type { StoreState } from './machine/state.ts';
-import { initialNodesOf, type NodeConfig } from './node/config.ts';
+import { checkClearText, initialNodesOf, listenAddressesOf, type NodeConfig } from './node/config.ts';
 import { decodeMessages, estimateStoreBytes } from './node/formats.ts';
 import {
   computeHeapForStore,
@@ -53,18 +53,19 @@ export interface NodeStartOptions {
  *
  * @throws StorageError if the node's data cannot be trusted
  * @throws AddressError if an address is in use
- * @throws InputError if a certificate file is unreadable or invalid, or the trace file cannot be used
+ * @throws InputError if TLS is neither configured nor waived, a certificate file is unreadable or invalid, or the trace file cannot be used
  */
 export async function runNode(
   config: NodeConfig,
   { firstStart, log = pino({ level: 'silent' }), trace, roles }: NodeStartOptions,
 ): Promise<RunningNode> {
+  checkClearText(config);
   const { cluster, node: self, key, nodes, settings, password } = config;
   const heapBytes = usableHeapBytes();
   const limits = computeMemoryLimits(heapBytes);
-  const addresses = { ...nodes[self], ...config.listen } as NodeConfig['nodes'][string];
-  const peerTls = config.tls.peers && new CertificateFiles(config.tls.peers);
-  const clientTls = config.tls.clients && new CertificateFiles(config.tls.clients);
+  const addresses = listenAddressesOf(config);
+  const peerTls = config.tls.peers ? new CertificateFiles(config.tls.peers) : undefined;
+  const clientTls = config.tls.clients ? new CertificateFiles(config.tls.clients) : undefined;
   const isProtected = password === undefined;
   const refusesClients = isProtected && !isLoopback(parseHostAndPort(addresses.client).host);
   const listWarnings = () => [
@@ -105,7 +106,7 @@ export async function runNode(
       listen: parseHostAndPort(addresses.peer),
       peers: mapValues(nodes, ({ peer }) => parseHostAndPort(peer)),
       decodeMessages,
-      ...(peerTls ? { tls: peerTls.credentials } : {}),
+      tls: config.tls.peers && peerTls?.credentials,
     });
 
     const environment = { storage, transport, clock, random: Math.random, nonce: drawNonce() };

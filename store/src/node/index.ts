@@ -8,9 +8,16 @@ import {
   parseHostAndPort,
   type Transport,
 } from './contracts/interfaces.ts';
-import { backUpRunningNode, readStoppedNode, writeBackup } from './embedded/backup.ts';
+import {
+  type BackupOptions,
+  type BackupResult,
+  backUpRunningNode,
+  readStoppedNode,
+  writeBackup,
+} from './embedded/backup.ts';
 import { Digests } from './embedded/digests.ts';
 import {
+  checkInitialState,
   explainOtherInitialState,
   serializeInitialState,
   storeInitialState,
@@ -28,6 +35,7 @@ import { listSettingsWarnings } from './runtime/settings.ts';
 import { isMarkedOutvoted, markOutvoted } from './storage/outvoted-marker.ts';
 
 export { StorageError } from './contracts/interfaces.ts';
+export type { BackupOptions, BackupResult } from './embedded/backup.ts';
 export type { Machine, NodeOptions } from './embedded/options.ts';
 export { RequestError, type RequestFailureReason } from './embedded/requests.ts';
 export type { Settings } from './runtime/settings.ts';
@@ -72,7 +80,7 @@ const ADVICE_ON_FIRST =
 
 /** The key under which a running node offers `backup` a function that saves its state. */
 const BACK_UP = Symbol('back up');
-type BackUp = (file: string, allowOutvoted: boolean) => Promise<number>;
+type BackUp = (request: BackupOptions & { readonly file: string }) => Promise<BackupResult>;
 
 const NO_NETWORK: Transport & PeerLists & { listRefusals(): string[] } = {
   start() {},
@@ -89,9 +97,10 @@ const NO_NETWORK: Transport & PeerLists & { listRefusals(): string[] } = {
 export async function startNode<State>(given: NodeOptions<State>): Promise<ReplicatedNode> {
   const { id, folder, peers, first, key, firstStart, tls, settings } = parseOptions(given);
   const warn = createWarningLog(id, given.onWarning);
-  const certificates = tls && new CertificateFiles(tls);
+  const certificates = tls ? new CertificateFiles(tls) : undefined;
   const initialJson = serializeInitialState(folder, given.machine.initial);
   const warnings = new Warnings((warning) => warn(warning, {}));
+  checkInitialState(folder, given.machine.initial, warnings);
   const machine = new MachineHost(given.machine, warnings, initialJson, given.allowChangedReplies);
   const name = describeMachine(given.machine, initialJson);
   const cluster = formatIdentity(name, first, settings);
@@ -121,7 +130,7 @@ export async function startNode<State>(given: NodeOptions<State>): Promise<Repli
         listen: parseHostAndPort(given.listen ?? peers[id]!),
         peers: mapValues(peers, parseHostAndPort),
         decodeMessages: createMessageDecoder([Digests]),
-        ...(certificates && { tls: certificates.credentials }),
+        tls: tls && certificates?.credentials,
       }));
     const transport = network?.transport ?? NO_NETWORK;
     const runtime = await startMachineRuntime(
@@ -143,7 +152,7 @@ export async function startNode<State>(given: NodeOptions<State>): Promise<Repli
       ...(certificates?.listWarnings() ?? []),
     ];
     resources.run(runtime, listOptionWarnings);
-    const backUp: BackUp = (file, allowOutvoted) =>
+    const backUp: BackUp = (request) =>
       backUpRunningNode(
         {
           machine: given.machine as Machine<unknown>,
@@ -151,8 +160,7 @@ export async function startNode<State>(given: NodeOptions<State>): Promise<Repli
           runtime,
           host: machine as MachineHost<unknown>,
         },
-        file,
-        allowOutvoted,
+        request,
       );
     const peerLists: PeerLists = {
       connectedPeers: () => runtime.selectEchoing(transport.connectedPeers()),
@@ -165,13 +173,14 @@ export async function startNode<State>(given: NodeOptions<State>): Promise<Repli
       read: (text) => sendText(runtime, 'query', text),
       status() {
         const { leader, members, applied } = runtime.status();
+        const peerWarnings = [runtime.describeWait() ?? [], transport.listRefusals()].flat();
         return {
           id,
           leader,
           voters: [...members.voters],
           connected: peerLists.connectedPeers(),
           applied,
-          warnings: [...warnings.list(), ...listOptionWarnings(), ...transport.listRefusals()],
+          warnings: [...warnings.list(), ...listOptionWarnings(), ...peerWarnings],
         };
       },
       replace: (lostId, replacement) =>
@@ -191,30 +200,26 @@ export async function startNode<State>(given: NodeOptions<State>): Promise<Repli
 
 /**
  * Saves the state as JSON, from a running node or from the folder of a stopped node. The file can be the `initial` state
- * of a new cluster. Resolves to the last slot that the file includes. A node that differs from a majority
- * is refused, unless `allowOutvoted` is true.
+ * of a new cluster. An earlier backup with another state is kept under the next free number.
  */
 export async function backup<State>(
   from:
     | ReplicatedNode
-    | (Pick<NodeOptions<State>, 'machine' | 'folder' | 'allowChangedReplies'> & {
-        readonly allowOutvoted?: boolean;
-      }),
+    | (Pick<NodeOptions<State>, 'machine' | 'folder' | 'allowChangedReplies'> & BackupOptions),
   file: string,
-  options: { readonly allowOutvoted?: boolean } = {},
-): Promise<{ readonly slot: number }> {
+  options: BackupOptions = {},
+): Promise<BackupResult> {
   if (typeof file !== 'string' || file === '')
     throw new InputError(`backup: file: ${describeValueType(file)}: expected a path`);
-  const { machine, folder, allowChangedReplies, allowOutvoted = options.allowOutvoted } = Object(from);
-  const backUp: BackUp | undefined = Object(from)[BACK_UP];
-  if (backUp) return { slot: await backUp(file, allowOutvoted === true) };
+  const { machine, folder, allowChangedReplies, [BACK_UP]: backUp, ...fromOptions } = Object(from);
+  if (backUp) return await (backUp as BackUp)({ ...options, file });
+  const request = { ...options, ...fromOptions, file };
   const source = await readStoppedNode(
     machine,
     parseOptions({ machine, folder }, 'backup').folder,
-    allowOutvoted === true,
+    request.allowOutvoted === true,
   );
-  await writeBackup(source, file, allowChangedReplies === true);
-  return { slot: source.slot };
+  return await writeBackup(source, request, allowChangedReplies === true);
 }
 
 /** A listener that fails must not end the node. */

@@ -1,10 +1,11 @@
 /** `synod cluster` counts only the nodes that are actually running, and reports those that fail. */
-import { rmSync } from 'node:fs';
+import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { command, spawnSynod, start, temporaryFolder } from '../../../test/cli/run.ts';
 import { freeClusterPort } from '../../../test/ports.ts';
 import { fetchStatus } from '../../src/cli/survey.ts';
+import { readConfig } from '../../src/key-value/node/config.ts';
 
 /** Starts `synod cluster`, and waits for the line that counts its nodes. */
 async function startCluster(args: readonly string[]) {
@@ -45,6 +46,14 @@ test('synod cluster reports how many nodes are running', async () => {
   expect(second.counts).toMatch(/^2 of 3 nodes are running; /);
   second.child.kill('SIGTERM');
   expect((await second.ended).stderr).toMatch(/^synod: n3 has ended \(exit status 2; /);
+
+  for (const name of ['n1', 'n2', 'n1.log', 'n2.log', 'n3.log'])
+    rmSync(join(folder, name), { recursive: true });
+  writeFileSync(join(folder, 'n3'), 'not a folder');
+  const third = await startCluster(args);
+  expect(third.counts).toMatch(/^2 of 3 nodes are running: a new cluster needs all of its nodes once,/);
+  third.child.kill('SIGTERM');
+  await third.ended;
 });
 
 test.each([
@@ -60,7 +69,8 @@ test.each([
     expect(counts).toMatch(/^1 node is running; /);
 
     const node = await vi.waitUntil(
-      async () => (await fetchStatus('n1', `127.0.0.1:${port + 200}`)).status,
+      async () =>
+        (await fetchStatus(readConfig(join(folder, 'n1.json')), 'n1', `127.0.0.1:${port + 200}`)).status,
       60_000,
     );
     process.kill(node.pid, signal);

@@ -26,6 +26,9 @@ describe('synod node and synod status with an invalid configuration', () => {
       /: nodes: n1: peer: "x": expected a host and a port/,
     ],
     [{ ...valid, nodes: { n1: { peer: 'h:70000', client: 'h:2' } } }, /expected a port below 65536$/m],
+    [{ ...valid, password: '$(HUNTER2)' }, /: password: a string: expected the secret itself/],
+    [{ ...valid, tls: true }, /: tls: true: expected an object/],
+    [{ ...valid, tls: { peers: { cert: 'c', key: 'k' } } }, /: tls: peers: ca: nothing: expected a string/],
     [{ ...valid, colour: 1 }, /"colour": is not a known name here$/m],
     [{ ...valid, settings: { heartbeat: 0 } }, /: settings: heartbeat: 0: /],
   ])('refuse %j', async (config, reason) => {

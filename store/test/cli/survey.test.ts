@@ -132,6 +132,22 @@ test('the key of a member that only the log lists is tested too', async () => {
   expect(stdout).toContain('serving, no further failure is tolerated');
 });
 
+test.each([
+  ['another name', { cluster: 'theirs' }, 1],
+  ['another delay of changes', { changesAfter: 8 }, 1],
+  ['a store of its own', { leader: 'n3', leads: true, serving: true }, 1],
+  ['nothing unusual', { leader: null }, 0],
+])('status judges a listed node that is no member, and has %s', async (_name, fields, status) => {
+  const { run } = await startNodes((id) =>
+    id === 'n3' ? statusOf(id, ['n1'], 0, fields) : statusOf(id, ['n1', 'n2'], 10),
+  );
+  const result = await run('status');
+  expect([result.status, result.stdout.includes('n3 belongs to another cluster than n1')]).toEqual([
+    status,
+    status === 1,
+  ]);
+});
+
 test('a backup with a mistyped key is refused, although one stale node has that key', async () => {
   const { run } = await startNodes(
     (id) => statusOf(id, NAMES, 0, id === 'n3' ? { connected: [], applied: 1 } : {}),

@@ -124,37 +124,40 @@ test('after a restore, backups replace their file, and the error tells how to ge
   expect(await (await start(startingFrom(copy))).read('')).toBe('a,b');
 });
 
-test('a node that has lost its folder keeps the backup from before, once', async () => {
-  const files = temporaryFolder();
+test('a backup keeps each earlier state under the next free number, unless it is told to replace it', async () => {
+  const [folder, files] = [temporaryFolder(), temporaryFolder()];
   const file = join(files, 'state.json');
-  writeFileSync(join(files, 'state.json.1'), 'notes');
-  const lost = await start({ folder: temporaryFolder() });
-  await lost.submit('valuable');
-  await backup(lost, file);
-  await lost.stop();
+  writeFileSync(file, '');
+  writeFileSync(`${file}.1`, 'notes');
+  const node = await start({ folder });
+  await node.submit('a');
+  for (const _ of [1, 2]) expect(await backup(node, file)).toEqual({ slot: 1 });
+  await node.submit('b');
+  expect(await backup(node, file)).toEqual({ slot: 2, keptAs: expect.stringMatching(/state\.json\.2$/) });
+  await node.submit('c');
+  await backup(node, file, { replace: true });
+  await node.submit('d');
+  await node.stop();
+  await backup({ machine: journal, folder }, file, { replace: true });
+  await backup(await start({ folder: temporaryFolder() }), file);
 
-  const folder = temporaryFolder();
-  const fresh = await start({ folder });
-  await backup(fresh, file);
-  await fresh.submit('a');
-  await backup(fresh, file);
-  await fresh.stop();
-  const restarted = await start({ folder });
-  await restarted.submit('b');
-  await restarted.stop();
-  await backup({ machine: journal, folder }, file);
-
-  expect(readdirSync(files).sort()).toEqual(['state.json', 'state.json.1', 'state.json.2']);
-  expect(readState(file)).toEqual({ lines: ['a', 'b'] });
+  expect(readdirSync(files)).toHaveLength(4);
   expect(readFileSync(`${file}.1`, 'utf8')).toBe('notes');
-  expect(readState(`${file}.2`)).toEqual({ lines: ['valuable'] });
+  expect(['', '.2', '.3'].map((suffix) => readState(file + suffix).lines.join())).toEqual([
+    '',
+    'a',
+    'a,b,c,d',
+  ]);
 });
 
-test.each(['', '\n', '{"lines":[]}\n'])('a new node does not keep a file with %j', async (text) => {
-  const files = temporaryFolder();
-  writeFileSync(join(files, 'state.json'), text);
-  await backup(await start({ folder: temporaryFolder() }), join(files, 'state.json'));
-  expect(readdirSync(files)).toEqual(['state.json']);
+test('a state that JSON changes is backed up only on request', async () => {
+  const file = join(temporaryFolder(), 'state.json');
+  const machine = { initial: {}, apply: () => ({ state: Array(2).fill({}), reply: '' }) };
+  const node = await start({ folder: temporaryFolder(), machine });
+  await node.submit('');
+  await expect(backup(node, file)).rejects.toThrow('state.1: an object that is in two places');
+  await backup(node, file, { allowChangedState: true });
+  expect(readState(file)).toEqual([{}, {}]);
 });
 
 test.for(['identity.json', '.'])(
@@ -174,14 +177,15 @@ test.for(['identity.json', '.'])(
 test('a node that has first started from the wrong file joins by following the advice', async () => {
   const { startPeer } = await clusterOf(3);
   const [n1] = await Promise.all([startPeer('n1'), startPeer('n2')]);
-  await n1.submit('a');
   const mistaken = await startPeer('n3', { machine: { ...journal, initial: { lines: ['wrong'] } } });
   const advice = 'also needs an empty folder and firstStart';
   await expect.poll(() => mistaken.status().warnings.join()).toContain(advice);
   await mistaken.stop();
   const machine = { ...journal, initial: readState(join(n1.folder, 'initial-state.json')) };
   await expect(startPeer('n3', { machine, firstStart: false })).rejects.toThrow(advice);
-  expect(await (await startPeer('n3', { machine, folder: temporaryFolder() })).read('')).toBe('a');
+  const joined = await startPeer('n3', { machine, folder: temporaryFolder() });
+  await n1.submit('a');
+  expect(await joined.read('')).toBe('a');
 });
 
 test('the name of a backup may be as long as the name of a file can be', needsPosix, async () => {
@@ -191,19 +195,22 @@ test('the name of a backup may be as long as the name of a file can be', needsPo
 });
 
 /**
- * Starts a backup in another process, which stops before it renames its temporary file, until its input ends. The
+ * Starts a backup in another process, which stops before a rename of its temporary file, until its input ends. The
  * read fails if importing Synod has made the standard input non-blocking.
  */
-async function startPausedBackup(file: string) {
+async function startPausedBackup(file: string, renamesBeforePause = 0) {
   const program = `
     import fs from 'node:fs';
     import { syncBuiltinESMExports } from 'node:module';
     import { backup, startNode } from '${pathToFileURL(join(built, 'dist/src/node.js'))}';
     const node = await startNode({ machine: { initial: 'other', apply() {} }, folder: process.argv[1] });
     const { renameSync } = fs;
+    let renames = 0;
     fs.renameSync = (...paths) => {
-      fs.writeSync(1, 'paused');
-      fs.readSync(0, Buffer.alloc(1));
+      if (renames++ === ${renamesBeforePause}) {
+        fs.writeSync(1, 'paused');
+        fs.readSync(0, Buffer.alloc(1));
+      }
       renameSync(...paths);
     };
     syncBuiltinESMExports();
@@ -241,8 +248,21 @@ test.each([false, true])('concurrent backups both succeed, if one loses its part
   if (losesPart) rmSync(join(folder, part));
   child.stdin.end();
   expect(await exited).toEqual([0, null]);
-  expect(readdirSync(folder)).toEqual(['state.json']);
-  expect(readState(file)).toBe('other');
+  expect(readdirSync(folder).sort()).toEqual(['state.json', 'state.json.1']);
+  expect([readState(file), readState(`${file}.1`)]).toEqual(['other', { lines: [] }]);
+});
+
+test('a backup that is overtaken just before its last rename does not destroy the other backup', async () => {
+  const folder = temporaryFolder();
+  const file = join(folder, 'state.json');
+  writeFileSync(file, '"earlier"\n');
+  const { child, exited } = await startPausedBackup(file, 1);
+  expect(readState(file)).toBe('earlier');
+  await backup(await start({ folder: temporaryFolder() }), file);
+  child.stdin.end();
+  expect(await exited).toEqual([0, null]);
+  const states = readdirSync(folder).map((name) => readState(join(folder, name)));
+  expect(states).toEqual(expect.arrayContaining(['earlier', { lines: [] }, 'other']));
 });
 
 test('a backup follows a symbolic link, and touches no file next to its target', needsPosix, async () => {
@@ -256,7 +276,7 @@ test('a backup follows a symbolic link, and touches no file next to its target',
   }
   expect(readState(join(folder, 'state'))).toEqual({ lines: ['a', 'b'] });
   expect(readlinkSync(join(folder, 'latest'))).toBe('state');
-  expect(readdirSync(folder).sort()).toEqual(['latest', 'state', 'state.new']);
+  expect(readdirSync(folder).sort()).toEqual(['latest', 'state', 'state.1', 'state.new']);
 
   symlinkSync(join(node.folder, 'identity.json'), join(folder, 'inside'));
   await expect(backup(node, join(folder, 'inside'))).rejects.toThrow("outside the node's folder");

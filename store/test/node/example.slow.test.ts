@@ -54,10 +54,13 @@ test("the guide's steps add a field under load, and no node ever differs", async
 test('without a query, a read rejects with machine-failed only once the node has caught up', async () => {
   const { startPeer } = await clusterOf(3);
   const machine = { ...journal, query: undefined };
-  const [n1] = await Promise.all([startPeer('n1', { machine }), startPeer('n2', { machine })]);
+  const startWith = (id: string) => startPeer(id, { machine });
+  const [n1, , n3] = await Promise.all([startWith('n1'), startWith('n2'), startWith('n3')]);
+  await n3.submit('a');
+  await n3.stop();
   for (let count = 0; count < 30; count++) await n1.submit('a');
   const { applied } = n1.status();
-  const late = await startPeer('n3', { machine });
+  const late = await startPeer('n3', { machine, firstStart: false });
   await expect(late.read('')).rejects.toMatchObject({ reason: 'machine-failed' });
   expect(late.status().applied).toBeGreaterThanOrEqual(applied);
 });

@@ -106,15 +106,31 @@ test.each(
     [{ [Symbol.iterator]: 1 }, ': a field whose key is a symbol'],
     [Object.defineProperty({}, 'hidden', { value: 1 }), ': a field that is not enumerable'],
     [Object.defineProperty({}, 'total', { get: () => 1, enumerable: true }), ': the getter or setter total'],
+    [new Proxy({}, {}), ': a proxy'],
     [new (class Stack extends Array {})(), ': a subclass of Array'],
   ].map(([value, text]) => ({ value, text })),
-)('JSON changes state.part$text, and the node warns', ({ value, text }) => {
-  const host = hostOf({ initial: {}, apply: () => ({ state: { part: value }, reply: '' }) });
-  host.submit('');
+)('JSON changes state.part$text, so the node keeps the live state and its commands', ({ value, text }) => {
+  const apply = (state: Any, command: string) =>
+    command === 'put'
+      ? { state: { part: value }, reply: '' }
+      : { state, reply: `${Object.is(state.part, value) && 'part' in state}` };
+  const host = hostOf({ initial: {}, apply });
+  expect(host.submit('put', LONG, '')).toEqual(['', 'true', 'true']);
   expect(host.warnings()).toEqual([expect.stringContaining(`state.part${text}`)]);
-  expect(hostOf({ initial: { part: value } }).warnings()).toEqual([
-    expect.stringContaining(`initial.part${text}`),
-  ]);
+  host.restart();
+  expect(host.submit('')).toEqual(['true']);
+});
+
+test('a node stores the state again once JSON no longer changes it', () => {
+  const apply = (state: Any, command: string) => ({
+    state: command === 'share' ? [state, state] : {},
+    reply: '',
+  });
+  const host = hostOf({ initial: {}, apply });
+  host.submit('share');
+  expect([[...host.rows.keys()], host.warnings().length]).toEqual([['command/0'], 1]);
+  host.submit(LONG);
+  expect([[...host.rows.keys()], host.warnings()]).toEqual([['base/0'], []]);
 });
 
 test('a frozen object may be in two places', () => {

@@ -68,3 +68,21 @@ test('nodes report the node and the slot at which their replies or states differ
   await expect.poll(() => n1.logged.join()).toContain(expected);
   expect(differences().filter((text) => !text.includes('n3'))).toEqual([]);
 });
+
+test('an initial state that JSON changes is refused, unless the folder has already begun with it', async () => {
+  const folder = temporaryFolder();
+  const apply = (seen: object, word: string) => ({ state: seen, reply: `${word in seen}` });
+  const startWith = (initial: object) => start({ folder, machine: { initial, apply } });
+  for (const _ of [1, 2])
+    await expect(startWith(Object.create(null))).rejects.toThrow(
+      'machine.initial: an object without the usual prototype',
+    );
+
+  // The previous release has left such a folder, whose commands have seen the state as JSON.
+  await (await startWith({})).stop();
+  const node = await startWith(Object.create(null));
+  expect(await node.submit('constructor')).toBe('true');
+  expect(node.status().warnings).toEqual([
+    expect.stringContaining('has begun with the initial state as JSON'),
+  ]);
+});

@@ -83,7 +83,10 @@ test.each([
   async (change, text) => {
     const { startPeer } = await clusterOf(2);
     const node = await startPeer('n1', { settings: { timeout: 300 } });
-    await startPeer('n2', change);
+    const peer = await startPeer('n2');
+    await peer.submit('a');
+    await peer.stop();
+    await startPeer('n2', { ...change, folder: temporaryFolder() });
     await expect.poll(() => node.logged.join()).toContain(text);
     await expect(node.submit('a')).rejects.toMatchObject({ reason: 'no-response', mayHaveBeenApplied: true });
     await expect(node.read('')).rejects.toMatchObject({ reason: 'no-leader', mayHaveBeenApplied: false });
@@ -228,6 +231,7 @@ test(
     expect(node.status().warnings).toEqual([
       expect.stringContaining('node.pem expires at'),
       expect.stringMatching(/will refuse this node: .*not signed by an authority/),
+      expect.stringContaining('waits for n2'),
     ]);
 
     writeFileSync(own.cert, 'half a file');

@@ -6,13 +6,10 @@ import { pipeline } from 'node:stream/promises';
 import type { ReadableStream } from 'node:stream/web';
 import { assertWritable, toWriteError } from '../../../../src/cli/files.ts';
 import { assertSafeToOverwrite } from '../../../../src/cli/protected-files.ts';
-import { archiveFile } from '../../../../src/support/archive-file.ts';
 import { InputError } from '../../../../src/support/input-error.ts';
 import { resolveLinkTarget } from '../../../../src/support/link-target.ts';
-import { formatCount } from '../../../../src/support/words.ts';
-import { READ_BODY } from '../../key-value/http/store.ts';
 import { type BackupHeader, checkBackup } from '../../key-value/node/backup.ts';
-import { replaceThroughPart } from '../../node/storage/part-files.ts';
+import { saveThroughPart } from '../../node/storage/part-files.ts';
 import {
   describeBackup,
   type RespondingNode,
@@ -23,14 +20,13 @@ import {
 } from '../store-transfer.ts';
 import { fetchStatus } from '../survey.ts';
 
-type BackupOptions = TransferOptions & { readonly withoutMajority?: boolean };
+type BackupOptions = TransferOptions & { readonly withoutMajority?: boolean; readonly replace?: boolean };
 
 const NO_MAJORITY =
   'no node that responds reaches a majority, so acknowledged writes may be missing: start the other nodes, or use --without-majority if their data is lost';
 
 /**
- * Runs `synod backup FILE`. The backup shows the store at a single slot of the replicated log. An earlier backup in the
- * file is replaced atomically.
+ * Runs `synod backup FILE`. The backup shows the store at a single slot of the replicated log.
  *
  * @returns the exit status: 0 if the backup was written, 1 if no node provided a complete backup
  */
@@ -43,19 +39,20 @@ export function runBackup(file: string, options: BackupOptions): Promise<number>
 
   return runTransfer(options, async () => {
     const client = new StoreClient(options.config);
-    const download = async (part: string) => {
-      const header = await saveBackup(await requestBackup(client, options), part);
-      const archivePath = await protectEarlierBackup(file, header);
-      const remark = archivePath ? `; the backup from before the restore was kept as ${archivePath}` : '';
-      return { header, text: `${describeBackup(header)}: written to ${file}${remark}` };
-    };
-    return await replaceThroughPart(resolveLinkTarget(file), download).catch((error: Error) => {
+    const download = async (part: string) => saveBackup(await requestBackup(client, options), part);
+    const { result: header, keptAs } = await saveThroughPart(
+      resolveLinkTarget(file),
+      options,
+      download,
+    ).catch((error: Error) => {
       throw 'syscall' in error ? toWriteError(file, error) : error;
     });
+    const remark = keptAs ? `; the earlier backup was kept as ${keptAs}` : '';
+    return { header, keptAs, text: `${describeBackup(header)}: written to ${file}${remark}` };
   });
 }
 
-/** Downloads to a temporary file, and validates the download before it replaces an earlier backup. */
+/** Downloads to a temporary file, and validates the download before it takes the place of an earlier backup. */
 async function saveBackup(response: Response, part: string): Promise<BackupHeader> {
   if (response.status === 409)
     throw new TransferError('the store holds only a part of a backup, because a restore has not finished');
@@ -66,30 +63,6 @@ async function saveBackup(response: Response, part: string): Promise<BackupHeade
     throw new TransferError(`the backup was interrupted: ${error.message}`);
   });
   return (await checkBackup(part)).header;
-}
-
-/**
- * A scheduled backup may run between the start of a new cluster and the restore, which needs the earlier file.
- * A restored cluster is new too, but has a higher generation and most of the keys. That cluster may come from an older
- * backup than the file, so the file is kept under another name.
- *
- * @returns the path at which the earlier backup was kept, if the store has been restored since that backup
- * @throws TransferError if the store is new or behind
- */
-async function protectEarlierBackup(
-  file: string,
-  { cluster, slot, keys, generation = 0 }: BackupHeader,
-): Promise<string | undefined> {
-  const earlier = (await checkBackup(file).catch(() => undefined))?.header;
-  if (!earlier || earlier.keys === 0) return undefined;
-  const earlierGeneration = earlier.generation ?? 0;
-  const isContinued = earlier.cluster === cluster && earlier.slot <= slot && earlierGeneration <= generation;
-  const isRestored = generation > earlierGeneration && earlier.keys <= 2 * keys;
-  if (!isContinued && !isRestored)
-    throw new TransferError(
-      `the store is new or behind, and has ${formatCount(keys, 'key')}, but ${file} has ${describeBackup(earlier)}: restore that file, or back up to another file`,
-    );
-  return generation > earlierGeneration ? archiveFile(file) : undefined;
 }
 
 /** Asks one node after another, beginning with the node that has applied the most slots. */
@@ -119,11 +92,12 @@ async function requestCompleteBackup(
   client: StoreClient,
   node: RespondingNode,
 ): Promise<Response | undefined> {
-  const read = await client.request(node, READ_BODY);
+  const read = await client.request(node, JSON.stringify({ step: 'compare', entries: [] }));
   await read.body?.cancel();
   if (!read.ok) return undefined;
   const response = await client.request(node);
-  if ((await fetchStatus(node.id, node.http)).status?.starts === node.status.starts) return response;
+  if ((await fetchStatus(client.config, node.id, node.http)).status?.starts === node.status.starts)
+    return response;
   await response.body?.cancel();
   throw new TransferError(`${node.id} has restarted or stopped responding during the backup`);
 }

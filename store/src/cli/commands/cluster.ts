@@ -16,9 +16,9 @@ import { print, printError } from '../../../../src/report/terminal.ts';
 import { InputError } from '../../../../src/support/input-error.ts';
 import { shellQuote } from '../../../../src/support/shell-quote.ts';
 import { formatCount } from '../../../../src/support/words.ts';
-import { readConfig } from '../../key-value/node/config.ts';
+import { type NodeConfig, readConfig } from '../../key-value/node/config.ts';
 import { parseHostAndPort } from '../../node/contracts/interfaces.ts';
-import { fetchStatus } from '../survey.ts';
+import { fetchStatus, type StatusResult } from '../survey.ts';
 
 interface ClusterOptions {
   readonly nodes: string;
@@ -32,6 +32,7 @@ interface LocalNode {
   readonly id: string;
   /** The path of the node's configuration file. */
   readonly configFile: string;
+  readonly config: NodeConfig;
   /** The address on which the node serves Redis clients. */
   readonly clientAddress: string;
   /** The address on which the node serves its status and metrics. */
@@ -79,8 +80,8 @@ export async function runCluster({ nodes, folder, port, trace = false }: Cluster
   const exits = children.map((child, index) =>
     waitForExit(child, localNodes[index]!, folder, () => isStopping),
   );
-  const running = await waitUntilReady(localNodes, children);
-  if (running.length > 0 && !isStopping) print(formatInstructions(running, size, folder));
+  const { running, obstacle } = await waitUntilReady(localNodes, children);
+  if (running.length > 0 && !isStopping) print(formatInstructions(running, obstacle, size, folder));
 
   const exitStatuses = await Promise.all(exits);
   return exitStatuses.find((status) => status !== 0) ?? 0;
@@ -135,18 +136,19 @@ function readLocalNodes(folder: string, ids: readonly string[]): LocalNode[] {
     );
 
   return ids.map((id) => {
-    const config = join(folder, `${id}.json`);
-    if (!existsSync(config) || existsSync(join(folder, `n${size + 1}.json`)))
+    const configFile = join(folder, `${id}.json`);
+    if (!existsSync(configFile) || existsSync(join(folder, `n${size + 1}.json`)))
       throw new InputError(
         `the size of the cluster in ${folder} is not ${size}: give its size with --nodes, or name a new folder`,
       );
     // A node writes identity.json into its data folder when it first starts.
     const isFirstStart =
       !existsSync(join(folder, id, 'identity.json')) && !hasRunBefore(join(folder, `${id}.log`));
-    const { client, http } = readConfig(config).nodes[id] ?? {};
+    const config = readConfig(configFile);
+    const { client, http } = config.nodes[id] ?? {};
     if (client !== undefined && http !== undefined)
-      return { id, configFile: config, isFirstStart, clientAddress: client, httpAddress: http };
-    throw new InputError(`${config}: nodes: ${id}: expected both a "client" and an "http" address`);
+      return { id, configFile, config, isFirstStart, clientAddress: client, httpAddress: http };
+    throw new InputError(`${configFile}: nodes: ${id}: expected both a "client" and an "http" address`);
   });
 }
 
@@ -172,35 +174,56 @@ const READY_POLL_INTERVAL_MS = 50;
 
 /**
  * Waits until every node that is still running serves clients, and returns these nodes. Without a running
- * majority no node can serve, so it is then enough that each running node reports its status.
+ * majority, or without one of the nodes of a new cluster, it is enough that each running node reports its status.
  */
 async function waitUntilReady(
   nodes: readonly LocalNode[],
   children: readonly ChildProcess[],
-): Promise<LocalNode[]> {
+): Promise<{ readonly running: LocalNode[]; readonly obstacle: string | undefined }> {
   for (;;) {
-    const results = await Promise.all(nodes.map(({ id, httpAddress }) => fetchStatus(id, httpAddress)));
+    const results = await Promise.all(
+      nodes.map(({ config, id, httpAddress }) => fetchStatus(config, id, httpAddress)),
+    );
     const running = nodes.filter((_, index) => isRunning(children[index]!));
-    const hasMajority = 2 * running.length > nodes.length;
+    const obstacle = findObstacle(
+      results,
+      running.map(({ id }) => id),
+    );
     const isReady = (node: LocalNode) => {
       const index = nodes.indexOf(node);
       const status = results[index]?.status;
       // Compare the process ids, because an unrelated process may be listening on the node's address.
-      return status?.pid === children[index]?.pid && (status?.serving || !hasMajority);
+      return status?.pid === children[index]?.pid && (status?.serving || obstacle !== undefined);
     };
-    if (running.every(isReady)) return running;
+    if (running.every(isReady)) return { running, obstacle };
     await sleep(READY_POLL_INTERVAL_MS);
   }
 }
 
+/** Returns the reason why the running nodes cannot serve without the others. */
+function findObstacle(results: readonly StatusResult[], running: readonly string[]): string | undefined {
+  if (2 * running.length <= results.length) return 'no majority';
+  const awaited = results
+    .flatMap(({ status }) => status?.refusals ?? [])
+    .flatMap((refusal) => (refusal.kind === 'forming' ? refusal.awaited : []));
+  return awaited.every((id) => running.includes(id))
+    ? undefined
+    : 'a new cluster needs all of its nodes once';
+}
+
 /** Returns the lines that list the running nodes and show how to connect to them. */
-function formatInstructions(running: readonly LocalNode[], size: number, folder: string): string[] {
+function formatInstructions(
+  running: readonly LocalNode[],
+  obstacle: string | undefined,
+  size: number,
+  folder: string,
+): string[] {
   const [firstNode] = running as [LocalNode];
   const nodeCount = `${running.length === size ? '' : `${running.length} of `}${formatCount(size, 'node')}`;
-  const majorityWarning = 2 * running.length > size ? '' : ': no majority, so the store does not serve';
+  const warning = obstacle ? `: ${obstacle}, so the store does not serve` : '';
   const [host, port] = firstNode.clientAddress.split(':');
   return [
-    `${nodeCount} ${running.length === 1 ? 'is' : 'are'} running${majorityWarning}; their data and logs are in ${folder}/`,
+    `${nodeCount} ${running.length === 1 ? 'is' : 'are'} running${warning}; their data and logs are in ${folder}/`,
     ...running.map(
       ({ id, clientAddress, httpAddress }) =>
         `  ${id}  clients ${clientAddress}  http://${httpAddress}/metrics`,

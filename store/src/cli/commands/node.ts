@@ -61,13 +61,12 @@ export async function runNodeCommand({
     throw error;
   }
 
-  const { peers, clients } = config.tls;
+  const tlsKeys = Object.values(config.tls).flatMap((files) => (files ? files.key : []));
   // The files that hold secrets or data: the configuration, the TLS private keys, and the first of the
   // journal's two files.
-  const privateFiles = [configFile, peers?.key, clients?.key, join(config.data, 'journal-0')];
+  const privateFiles = [configFile, ...tlsKeys, join(config.data, 'journal-0')];
   for (const path of privateFiles)
-    if (path !== undefined && isWorldReadable(path))
-      log.warn({ path }, 'other users can read a private file');
+    if (isWorldReadable(path)) log.warn({ path }, 'other users can read a private file');
 
   for (const signal of ['SIGTERM', 'SIGINT'] as const)
     process.once(signal, () => {

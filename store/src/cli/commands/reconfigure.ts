@@ -42,7 +42,7 @@ export function runAdd(argument: string, options: ReconfigureOptions): Promise<n
     if (isMember) rejectChangedAddresses(id, addresses, current.nodes[id] ?? client.config.nodes[id]);
     if (current.voters.includes(id)) return `${id} is already a voter`;
 
-    const askNewNode = () => fetchMemberStatus(client.config.cluster, id, addresses.http);
+    const askNewNode = () => fetchMemberStatus(client.config, id, addresses.http);
     const newNode = await askNewNode();
     if (newNode.isStranger) throw new InputError(newNode.problem!);
     if (newNode.status !== null) await rejectIncompatibleNode(client, id, addresses, newNode.status);
@@ -118,7 +118,7 @@ async function rejectIncompatibleNode(
  */
 async function waitForCatchUp(client: MembershipClient, id: NodeId, addresses: Addresses): Promise<void> {
   const { applied } = (await client.fetchLatestStatus()).status;
-  const askNewNode = () => fetchMemberStatus(client.config.cluster, id, addresses.http);
+  const askNewNode = () => fetchMemberStatus(client.config, id, addresses.http);
   const awaited = `${id} to catch up`;
   try {
     await client.waitFor(awaited, async () => ((await askNewNode()).status?.stored ?? 0) >= applied);

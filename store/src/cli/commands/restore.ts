@@ -1,6 +1,5 @@
 /**
- * `synod restore`: loads a backup into a running cluster, in the steps of store/src/key-value/node/restore.ts. A *batch* is the
- * entries of the backup that one step carries.
+ * `synod restore`: loads a backup into a running cluster, in the steps of store/src/key-value/node/restore.ts.
  */
 
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -8,9 +7,8 @@ import { InputError } from '../../../../src/support/input-error.ts';
 import { formatInteger } from '../../../../src/support/words.ts';
 import type { NodeStatus } from '../../key-value/http/status.ts';
 import type { RestoreResponse } from '../../key-value/http/store.ts';
-import { isReservedKey } from '../../key-value/machine/reserved-keys.ts';
 import { estimateKeyBytes } from '../../key-value/machine/state.ts';
-import { type BackupEntry, checkBackup, readBackupEntries } from '../../key-value/node/backup.ts';
+import { type CheckedBackup, checkBackup, readEntryBatches } from '../../key-value/node/backup.ts';
 import { computeHeapForStore, describeHeap } from '../../key-value/node/memory-limits.ts';
 import { describeRefusal, formatMegabytes } from '../../key-value/node/refusals.ts';
 import type { RestoreProgress, RestoreStep } from '../../key-value/node/restore.ts';
@@ -24,12 +22,6 @@ import {
 import { describeStranger, pickMostUpToDateNode } from '../survey.ts';
 
 type RestoreOptions = TransferOptions & { readonly merge?: boolean };
-
-/** The maximum number of entries in one request of a restore. */
-const MAX_BATCH_ENTRIES = 500;
-
-/** The maximum total length of the keys and values in one request, unless it has a single entry. */
-const MAX_BATCH_CHARACTERS = 256 * 1024;
 
 /** How long a step is retried while no node accepts it. */
 const STEP_TIMEOUT_MS = 60_000;
@@ -52,24 +44,25 @@ export function runRestore(file: string, options: RestoreOptions): Promise<numbe
 
   return runTransfer(options, async (showProgress) => {
     const client = new StoreClient(options.config);
-    const { header, sha256 } = await checkBackup(file);
-    const backupBytes = await assertStoreHasRoom(client, file);
+    const backup = await checkBackup(file);
+    const { header, sha256 } = backup;
+    const backupBytes = await assertStoreHasRoom(client, backup);
     const restored = { header, text: `${describeBackup(header)}: restored` };
 
     const before = await takeStep(client, { step: 'compare', entries: [] });
     const isEmptyOrOwn = before.restoring === null ? before.keys === 0 : before.restoring === sha256;
     if (isEmptyOrOwn) await reserveStore(client, sha256, before);
     else if (before.restoring !== null) throw new TransferError(OTHER_RESTORE);
-    else if (options.merge) await assertNoConflict(client, file);
+    else if (options.merge) await assertNoConflict(client, backup);
     // The command may have been interrupted after its last step.
-    else if (before.keys === header.keys && (await hasAllEntries(client, file))) return restored;
+    else if (before.keys === header.keys && (await hasAllEntries(client, backup))) return restored;
     else throw new TransferError(OTHER_DATA);
 
     // Two clusters that are restored from one file share nothing but the time of day.
     const generation = Math.max(Date.now(), before.generation + 1, (header.generation ?? 0) + 1);
     await takeStep(client, { step: 'set-generation', generation });
     let restoredKeys = 0;
-    for await (const entries of readBatches(file)) {
+    for await (const entries of readEntryBatches(backup)) {
       const explainError = (error: string) =>
         `${formatInteger(restoredKeys)} keys restored, then an error: ${error}; the backup alone needs ${describeHeap(computeHeapForStore(backupBytes))}`;
       const { conflict } = await takeStep(client, { step: 'add', entries }, explainError);
@@ -97,8 +90,8 @@ async function reserveStore(client: StoreClient, sha256: string, before: Restore
   throw new TransferError(OTHER_DATA);
 }
 
-async function assertNoConflict(client: StoreClient, file: string): Promise<void> {
-  for await (const entries of readBatches(file)) {
+async function assertNoConflict(client: StoreClient, backup: CheckedBackup): Promise<void> {
+  for await (const entries of readEntryBatches(backup)) {
     const { conflict } = await takeStep(client, { step: 'compare', entries });
     if (conflict !== undefined)
       throw new TransferError(
@@ -107,8 +100,8 @@ async function assertNoConflict(client: StoreClient, file: string): Promise<void
   }
 }
 
-async function hasAllEntries(client: StoreClient, file: string): Promise<boolean> {
-  for await (const entries of readBatches(file)) {
+async function hasAllEntries(client: StoreClient, backup: CheckedBackup): Promise<boolean> {
+  for await (const entries of readEntryBatches(backup)) {
     const { absentCount, conflict } = await takeStep(client, { step: 'compare', entries });
     if (absentCount > 0 || conflict !== undefined) return false;
   }
@@ -119,11 +112,11 @@ async function hasAllEntries(client: StoreClient, file: string): Promise<boolean
  * Refuses a backup that is too large for the cluster before any key is written. Returns the size of a store
  * with the backup's keys.
  */
-async function assertStoreHasRoom(client: StoreClient, file: string): Promise<number> {
+async function assertStoreHasRoom(client: StoreClient, backup: CheckedBackup): Promise<number> {
   let bytes = 0;
   // A store accepts a batch as long as the earlier batches have not filled it.
   let bytesBeforeLastBatch = 0;
-  for await (const batch of readBatches(file)) {
+  for await (const batch of readEntryBatches(backup)) {
     bytesBeforeLastBatch = bytes;
     for (const [key, value, ttlMs] of batch) bytes += estimateKeyBytes(key, value, ttlMs !== undefined);
   }
@@ -133,29 +126,6 @@ async function assertStoreHasRoom(client: StoreClient, file: string): Promise<nu
         `nothing was restored: the backup takes ${formatMegabytes(bytes)}, but the store of ${id} may take ${formatMegabytes(status.maxBytes)}: give every node ${describeHeap(computeHeapForStore(bytes))}`,
       );
   return bytes;
-}
-
-type EntryBatch = BackupEntry[];
-
-/** Yields the entries of a backup in batches. An empty backup yields one empty batch. */
-async function* readBatches(file: string): AsyncGenerator<EntryBatch> {
-  let batch: EntryBatch = [];
-  let characters = 0;
-  for await (const entry of readBackupEntries(file)) {
-    const [key, value] = entry;
-    // A node of 0.11.0 backs up the reserved keys too.
-    if (isReservedKey(key)) continue;
-    const entryLength = key.length + value.length;
-    const wouldBeTooLong = batch.length > 0 && characters + entryLength > MAX_BATCH_CHARACTERS;
-    if (batch.length === MAX_BATCH_ENTRIES || wouldBeTooLong) {
-      yield batch;
-      batch = [];
-      characters = 0;
-    }
-    batch.push(entry);
-    characters += entryLength;
-  }
-  yield batch;
 }
 
 /** Takes a step, and retries until a node accepts or rejects it, or time runs out. */
@@ -168,11 +138,6 @@ async function takeStep(
     const results = await client.survey();
     const node = pickMostUpToDateNode(results);
     let problem = node ? explainTimeout(node.status) : `no node responds${describeStranger(results)}`;
-    const outdated = results.find(({ status }) => status && status.encryptsBackups === undefined);
-    if (outdated)
-      throw new TransferError(
-        `${outdated.id} runs an earlier release of Synod: upgrade the cluster before the restore`,
-      );
     const response =
       node &&
       (await client.request(node, JSON.stringify(step)).catch((error) => {

@@ -5,7 +5,7 @@
 
 import { colors as pc } from '../../../../src/report/colors.ts';
 import { print, printJson } from '../../../../src/report/terminal.ts';
-import { isServing, reachableVoters } from '../../key-value/http/status.ts';
+import { isServing, type NodeStatus, reachableVoters } from '../../key-value/http/status.ts';
 import { readConfig } from '../../key-value/node/config.ts';
 import { computeHeapForStore, describeHeap, MIN_HEAP_MIB } from '../../key-value/node/memory-limits.ts';
 import { describeRefusal, formatMegabytes } from '../../key-value/node/refusals.ts';
@@ -16,12 +16,16 @@ import { fetchClusterStatus, pickMostUpToDateNode, type StatusResult } from '../
 /**
  * Runs `synod status`.
  *
- * @returns the exit status: 0 if all members respond and follow the same leader, and no link between voters is missing,
- *   otherwise 1
+ * @returns the exit status: 0 if all members respond and follow the same leader, no link between voters is missing, and
+ *   no node belongs to another cluster, otherwise 1
  */
 export async function runStatus({ config, json }: { config: string; json?: boolean }): Promise<number> {
   const results = await fetchClusterStatus(readConfig(config));
-  const members = pickMostUpToDateNode(results)?.status.members;
+  const reference = pickMostUpToDateNode(results)?.status;
+  const members = reference?.members;
+  const foreignNodes = reference
+    ? results.flatMap((result) => describeIfForeign(result, reference) ?? [])
+    : [];
   const memberResults = results.filter(({ id }) => !members || Object.hasOwn(members.nodes, id));
   // A member that does not respond, or that knows no leader, contributes null.
   const leaders = new Set(memberResults.map(({ status }) => status?.leader ?? null));
@@ -43,7 +47,13 @@ export async function runStatus({ config, json }: { config: string; json?: boole
   const isRestoring = upToDateStatuses.some(({ refusals }) =>
     refusals?.some(({ kind }) => kind === 'restoring'),
   );
-  const isHealthy = leaders.size === 1 && !leaders.has(null) && areVotersConnected && !isRestoring;
+  const isHealthy =
+    leaders.size === 1 &&
+    !leaders.has(null) &&
+    areVotersConnected &&
+    !isRestoring &&
+    foreignNodes.length === 0;
+  const verdict = [availability.verdict, ...foreignNodes].join('; ');
 
   // The nodes may run an earlier version, whose limits differ, so the heap is computed here.
   const storeBytes = Math.max(0, ...results.map(({ status }) => status?.bytes ?? 0));
@@ -52,15 +62,34 @@ export async function runStatus({ config, json }: { config: string; json?: boole
 
   const nodes = results.map(({ id, status, problem }) => ({ id, status, problem }));
   const unhealthySymbol = availability.serving ? '!' : '✗';
-  if (json) printJson({ fine: isHealthy, ...availability, neededHeapMib, nodes });
+  if (json) printJson({ fine: isHealthy, ...availability, verdict, neededHeapMib, nodes });
   else
     print(
       ...results.map((result) => formatNodeRow(result, memberResults.includes(result))),
       ...describeRefusalsAndUpgrades(memberResults),
       neededHeapMib > MIN_HEAP_MIB ? [heapLine] : [],
-      pc.bold(`${isHealthy ? '✓' : unhealthySymbol} ${availability.verdict}`),
+      pc.bold(`${isHealthy ? '✓' : unhealthySymbol} ${verdict}`),
     );
   return isHealthy ? 0 : 1;
+}
+
+/** Returns a remark if a node belongs to another cluster than the reference does, even if both have the same name. */
+function describeIfForeign(
+  { id, status, problem, isStranger }: StatusResult,
+  reference: NodeStatus,
+): string | undefined {
+  const foreign = `${id} belongs to another cluster than ${reference.id}`;
+  // A member's row names the problem, and the address of a removed node may be reused.
+  if (!status) return isStranger && !reference.usedNames?.includes(id) ? `${foreign}: ${problem}` : undefined;
+  for (const field of ['first', 'changesAfter'] as const) {
+    const [own, expected] = [status[field], reference[field]].map((value) => JSON.stringify(value));
+    if (own !== expected) return `${foreign}: its "${field}" is ${own}, not ${expected}`;
+  }
+  const leadsOwnStore =
+    status.leads && status.serving && reference.leader !== null && reference.leader !== id;
+  return leadsOwnStore && !Object.hasOwn(reference.members.nodes, id)
+    ? `${foreign}, which it leads`
+    : undefined;
 }
 
 type Link = readonly [NodeId, NodeId];
@@ -128,9 +157,8 @@ export function describeRefusalsAndUpgrades(results: readonly StatusResult[]): s
   const statuses = results.flatMap(({ status }) => status ?? []);
   const isOutdated = ({ protocol = 1 }) => protocol < PROTOCOL;
   const nodesByReason = new Map<string, NodeId[]>();
-  // A node of 0.11.0 has a further kind of refusal, which has no text here.
   for (const { id, refusals, warnings = [] } of statuses.filter((status) => !isOutdated(status)))
-    for (const reason of [...refusals.flatMap((refusal) => describeRefusal(refusal) ?? []), ...warnings])
+    for (const reason of [...refusals.map(describeRefusal), ...warnings])
       nodesByReason.set(reason, [...(nodesByReason.get(reason) ?? []), id]);
   const lines = [...nodesByReason].map(([reason, ids]) => `on ${ids.join(', ')}, ${reason}`);
 

@@ -1,12 +1,12 @@
 import { once } from 'node:events';
 import { request } from 'node:http';
-import { Readable } from 'node:stream';
+import { addAbortSignal, Readable } from 'node:stream';
 import { type ConnectionOptions, connect, type TLSSocket } from 'node:tls';
 
-interface FetchOptions {
+export interface FetchOptions {
   readonly method?: 'GET' | 'HEAD' | 'POST';
   readonly headers?: Readonly<Record<string, string>>;
-  readonly body?: string;
+  readonly body?: string | undefined;
   readonly signal?: AbortSignal;
   /** If set, the request travels over TLS, inside a tunnel (server.ts). */
   readonly tls?: ConnectionOptions | undefined;
@@ -23,7 +23,7 @@ export async function fetchFromNode(
   url: string,
   { body, tls, ...options }: FetchOptions = {},
 ): Promise<Response> {
-  const tunnel = tls && (await openTunnel(url, tls));
+  const tunnel = tls && (await openTunnel(url, tls, options.signal));
   const connection = tunnel ? { createConnection: () => tunnel } : { agent: false };
   return await new Promise((resolve, reject) => {
     const outgoing = request(url, { ...options, ...connection, timeout: IDLE_TIMEOUT_MS }, (incoming) => {
@@ -41,17 +41,19 @@ export async function fetchFromNode(
   });
 }
 
-async function openTunnel(url: string, tls: ConnectionOptions): Promise<TLSSocket> {
+async function openTunnel(url: string, tls: ConnectionOptions, signal?: AbortSignal): Promise<TLSSocket> {
   const outgoing = request(url, {
     method: 'CONNECT',
     path: new URL(url).host,
     agent: false,
     timeout: IDLE_TIMEOUT_MS,
+    signal,
   });
   outgoing.on('timeout', () => outgoing.destroy(new Error('no response'))).end();
   const [, socket] = await once(outgoing, 'connect');
   const secure = connect({ ...tls, socket });
   secure.setTimeout(IDLE_TIMEOUT_MS, () => secure.destroy(new Error('no response')));
+  if (signal) addAbortSignal(signal, secure);
   await once(secure, 'secureConnect');
   return secure;
 }

@@ -1,9 +1,9 @@
 /**
- * The HTTP server of a node. `/health`, `/status` and `/metrics` are open to anyone, whereas `/members` and
- * `/store` require the cluster's key.
+ * The HTTP server of a node. `/health` and `/metrics` are open to anyone. `/members` and `/store` require the cluster's
+ * key, and so does `/status` if the caller is on another machine.
  *
- * With `tls.peers`, `/store` is served only over TLS, which a caller starts inside a CONNECT tunnel. That needs no
- * further port, and monitors keep reaching the other routes without a certificate.
+ * With `tls.peers`, `/store` and such a `/status` are served only over TLS, which a caller starts inside a CONNECT
+ * tunnel. That needs no further port, and monitors keep reaching the other routes without a certificate.
  */
 
 import { createServer, type IncomingMessage, type Server } from 'node:http';
@@ -11,15 +11,16 @@ import type { Socket } from 'node:net';
 import { TLSSocket } from 'node:tls';
 import { describeThrownValue } from '../../../../src/support/input-error.ts';
 import type { Log } from '../../node/contracts/interfaces.ts';
-import { type TransportOptions, toServerTls } from '../../node/net/connection.ts';
+import { type PeerTls, toServerTls } from '../../node/net/connection.ts';
 import { getConnectionLimits } from '../../node/net/descriptors.ts';
 import { listen } from '../../node/net/listen.ts';
 import { Listener } from '../../node/net/listener.ts';
+import { isLoopback } from '../../node/net/loopback.ts';
 import type { Address } from '../../node/net/transport.ts';
 import { describeRefusal } from '../node/refusals.ts';
 import { handleMembershipChange, MEMBERS_PATH } from './members.ts';
 import { createMetricsRegistry } from './metrics.ts';
-import { PermitVerifier } from './permit.ts';
+import { PermitVerifier, toStatusSecret, toStoreSecret } from './permit.ts';
 import { collectNodeStatus, type NodeParts, type NodeStatus } from './status.ts';
 import { handleBackupOrRestore, STORE_PATH } from './store.ts';
 
@@ -34,8 +35,8 @@ export function healthResponse({
   serving,
   refusals,
 }: Pick<NodeStatus, 'leader' | 'serving' | 'refusals'>): [status: number, text: string] {
-  if (!serving) return [503, leader === null ? 'no leader\n' : 'no majority\n'];
   const reasons = refusals.map((refusal) => `${describeRefusal(refusal)}\n`).join('');
+  if (!serving) return [503, `${leader === null ? 'no leader' : 'no majority'}\n${reasons}`];
   return refusals.some(({ kind }) => kind !== 'full') ? [503, reasons] : [200, `ok\n${reasons}`];
 }
 
@@ -43,15 +44,11 @@ export function healthResponse({
 const pathOf = ({ url = '' }: IncomingMessage): string => url.split('?', 1)[0]!;
 
 /** Starts the HTTP server. Rejects if the server cannot listen on the address. */
-export async function serveHttp(
-  address: Address,
-  parts: NodeParts,
-  tls: TransportOptions['tls'],
-  warn?: Log,
-) {
+export async function serveHttp(address: Address, parts: NodeParts, tls: PeerTls | undefined, warn?: Log) {
   const registry = createMetricsRegistry(parts);
   // A permit is an Authorization header that proves knowledge of the cluster's key.
-  const permits = new PermitVerifier(parts.config);
+  const storePermits = new PermitVerifier(toStoreSecret(parts.config));
+  const statusPermits = new PermitVerifier(toStatusSecret(parts.config));
   const server = createServer((request, response) => {
     const { method } = request;
     const path = pathOf(request);
@@ -59,11 +56,13 @@ export async function serveHttp(
       response.writeHead(status, { 'content-type': type }).end(text);
     const failWith = (status: number) => (error: Error) =>
       response.headersSent ? response.destroy() : send(status, `${describeThrownValue(error)}\n`);
+    const sendStatus = () => send(200, `${JSON.stringify(collectNodeStatus(parts))}\n`, 'application/json');
+    const isRemoteStatus = path === '/status' && !isLoopback(request.socket.remoteAddress ?? '');
 
-    if (path === STORE_PATH && tls && !(request.socket instanceof TLSSocket))
-      send(403, 'this node has tls.peers, so backups and restores need TLS\n');
+    if ((path === STORE_PATH || isRemoteStatus) && tls && !(request.socket instanceof TLSSocket))
+      send(403, 'this node has tls.peers, so this request needs TLS\n');
     else if (path === STORE_PATH)
-      handleBackupOrRestore(parts, permits, request, response).catch(failWith(400));
+      handleBackupOrRestore(parts, storePermits, request, response).catch(failWith(400));
     else if (method === 'POST' && path === MEMBERS_PATH)
       handleMembershipChange(parts, request).then(
         ([status, text]) => send(status, `${text}\n`),
@@ -72,8 +71,11 @@ export async function serveHttp(
     else if (method !== 'GET' && method !== 'HEAD')
       response.writeHead(405, { allow: 'GET, HEAD' }).end('only GET and HEAD\n');
     else if (path === '/health') send(...healthResponse(collectNodeStatus(parts)));
-    else if (path === '/status')
-      send(200, `${JSON.stringify(collectNodeStatus(parts))}\n`, 'application/json');
+    else if (isRemoteStatus)
+      statusPermits
+        .readAuthorizedBody(request, response, /* maxBytes */ 0)
+        .then((body) => body !== undefined && sendStatus(), failWith(400));
+    else if (path === '/status') sendStatus();
     else if (path === '/metrics')
       registry.metrics().then((text) => send(200, text, registry.contentType), failWith(500));
     else send(404, '/health, /status or /metrics\n');

@@ -32,8 +32,8 @@ export function collectNodeStatus({ runtime, transport, clients, config, listWar
     changesAfter: config.settings.changesAfter,
     /** The size of the store above which the node refuses commands that add data. */
     maxBytes: runtime.limits.storeBytes,
-    /** Whether backups and restores need TLS. Nodes of 0.11.0 lack this field, and cannot encrypt them. */
-    encryptsBackups: config.tls.peers !== undefined,
+    /** Whether backups and restores need TLS. */
+    encryptsBackups: Boolean(config.tls.peers),
     refusals: runtime.refusals(),
     /** What an operator should repair before it stops the node, such as a certificate that expires. */
     warnings: listWarnings(),

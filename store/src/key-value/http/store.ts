@@ -13,8 +13,8 @@ import type { NodeParts } from './status.ts';
 
 export const STORE_PATH = '/store';
 
-/** The body of a POST that is only a linearizable read. Nodes of 0.11.0 take it for a restore of no keys. */
-export const READ_BODY = '[]';
+/** The body with which `synod backup` of 0.12.0 asks for a linearizable read. */
+const READ_BODY = '[]';
 
 /** The limits are those of a Redis request. */
 const StepWithinLimits = RestoreStep.refine(

@@ -9,7 +9,7 @@
  *
  * store/docs/upgrades.md describes how backups are used.
  */
-import { createHash } from 'node:crypto';
+import { createHash, hash } from 'node:crypto';
 import { setImmediate as yieldToEventLoop } from 'node:timers/promises';
 import { z } from 'zod';
 import type { ReplicaState } from '../../../../spec/multi-paxos/full/states.ts';
@@ -44,6 +44,18 @@ const Trailer = z.strictObject({ sha256: z.string() });
 const EXPECTED_CONTENT = 'a backup of synod';
 /** The approximate number of characters that are written in one turn of the event loop. */
 const CHUNK_LENGTH = 64 * 1024;
+/** A backup is read in *batches* of lines. One step of a restore carries the entries of one batch. */
+const MAX_BATCH_LINES = 500;
+/** A batch has at most this many characters, unless it has a single line. */
+const MAX_BATCH_CHARS = 256 * 1024;
+
+export interface CheckedBackup {
+  readonly file: string;
+  readonly header: BackupHeader;
+  readonly sha256: string;
+  /** The digest of each batch, by which a later reading notices that the file has changed. */
+  readonly batchDigests: readonly string[];
+}
 
 /**
  * Yields the text of a backup in chunks. The store keeps running meanwhile and need not be copied, because
@@ -86,25 +98,29 @@ function getTimeLeftMs({ lasts, latestStart }: StoredLease, store: StoreState): 
 }
 
 /**
- * Reads and validates a whole backup, and returns its header and its checksum.
+ * Reads and validates a whole backup.
  *
  * @throws InputError if the backup is invalid or incomplete
  */
-export async function checkBackup(file: string): Promise<{ header: BackupHeader; sha256: string }> {
+export async function checkBackup(file: string): Promise<CheckedBackup> {
   const checksum = createHash('sha256');
   let header: BackupHeader | undefined;
   let keyCount = 0;
   let storedChecksum: string | undefined;
-  for await (const { lineNumber, text } of readNonBlankLines(file, EXPECTED_CONTENT)) {
-    const location = `${describeInputPath(file)}: line ${lineNumber}`;
-    if (storedChecksum !== undefined)
-      throw new InputError(`${location}: expected nothing after the checksum`);
-    const value = parseJson(text, location);
-    // `parseLine` throws if a line is invalid. A valid line of a key is never empty, so it counts as 1.
-    if (!header) header = parseLine(Header, value, location);
-    else if (Array.isArray(value)) keyCount += Number(parseLine(BackupEntry, value, location).length > 0);
-    else storedChecksum = parseLine(Trailer, value, location).sha256;
-    if (storedChecksum === undefined) checksum.update(`${text}\n`);
+  const batchDigests: string[] = [];
+  for await (const { lines, digest } of readLineBatches(file)) {
+    batchDigests.push(digest);
+    for (const { lineNumber, text } of lines) {
+      const location = `${describeInputPath(file)}: line ${lineNumber}`;
+      if (storedChecksum !== undefined)
+        throw new InputError(`${location}: expected nothing after the checksum`);
+      const value = parseJson(text, location);
+      // `parseLine` throws if a line is invalid. A valid line of a key is never empty, so it counts as 1.
+      if (!header) header = parseLine(Header, value, location);
+      else if (Array.isArray(value)) keyCount += Number(parseLine(BackupEntry, value, location).length > 0);
+      else storedChecksum = parseLine(Trailer, value, location).sha256;
+      if (storedChecksum === undefined) checksum.update(`${text}\n`);
+    }
   }
 
   if (!header) throw new InputError(`${describeInputPath(file)}: empty: expected ${EXPECTED_CONTENT}`);
@@ -116,13 +132,47 @@ export async function checkBackup(file: string): Promise<{ header: BackupHeader;
     throw new InputError(
       `${describeInputPath(file)}: damaged: its content does not match its checksum or key count`,
     );
-  return { header, sha256: storedChecksum };
+  return { file, header, sha256: storedChecksum, batchDigests };
 }
 
-/** Yields the entries of a backup that `checkBackup` has already validated. */
-export async function* readBackupEntries(file: string): AsyncGenerator<BackupEntry> {
-  for await (const { text } of readNonBlankLines(file, EXPECTED_CONTENT))
-    if (text.startsWith('[')) yield JSON.parse(text);
+/**
+ * Yields the entries of a backup in batches, each only if it is still what `checkBackup` has validated.
+ *
+ * @throws InputError if the file has changed
+ */
+export async function* readEntryBatches({
+  file,
+  batchDigests,
+}: CheckedBackup): AsyncGenerator<BackupEntry[]> {
+  let index = 0;
+  for await (const { lines, digest } of readLineBatches(file)) {
+    if (digest !== batchDigests[index]) break;
+    const entries = lines.flatMap(({ text }): BackupEntry[] =>
+      text.trimStart().startsWith('[') ? [JSON.parse(text)] : [],
+    );
+    // The backups of 0.11.0 have the reserved keys too.
+    if (entries.length > 0) yield entries.filter(([key]) => !isReservedKey(key));
+    if (++index === batchDigests.length) return;
+  }
+  throw new InputError(
+    `${file} has changed during the restore, and nothing of its new content was loaded: run the command again with the earlier file, or restore into a new cluster`,
+  );
+}
+
+async function* readLineBatches(file: string) {
+  let lines: { readonly lineNumber: number; readonly text: string }[] = [];
+  let batchText = '';
+  for await (const line of readNonBlankLines(file, EXPECTED_CONTENT)) {
+    const wouldBeTooLong = lines.length > 0 && batchText.length + line.text.length > MAX_BATCH_CHARS;
+    if (lines.length === MAX_BATCH_LINES || wouldBeTooLong) {
+      yield { lines, digest: hash('sha256', batchText) };
+      lines = [];
+      batchText = '';
+    }
+    lines.push(line);
+    batchText += `${line.text}\n`;
+  }
+  yield { lines, digest: hash('sha256', batchText) };
 }
 
 const parseLine = <T>(schema: z.ZodType<T>, value: unknown, location: string): T =>

@@ -1,15 +1,30 @@
 import { dirname, isAbsolute, resolve } from 'node:path';
 import { z } from 'zod';
 import { mapValues } from '../../../../src/support/collections.ts';
-import { describeValueType, previewValue, zodToInputError } from '../../../../src/support/input-error.ts';
+import {
+  describeValueType,
+  InputError,
+  previewValue,
+  zodToInputError,
+} from '../../../../src/support/input-error.ts';
 import { readJson } from '../../../../src/support/read-input.ts';
 import { Addresses, NodeId } from '../../node/contracts/interfaces.ts';
+import { EXPANDED_SECRET, isUnexpanded } from '../../node/contracts/secret.ts';
+import { findRemoteAddress } from '../../node/net/loopback.ts';
 import { Settings } from '../../node/runtime/settings.ts';
 
 /** Earlier manuals had these texts in place of secrets, so everybody knows them. */
 const PUBLISHED_SECRETS = ['the output of `openssl rand -hex 32`, the same on all three', 'for clients'];
 const isPublished = (value: unknown) => PUBLISHED_SECRETS.some((text) => text === value);
 const OWN_SECRET = { error: 'expected a secret of your own, such as the output of `openssl rand -hex 32`' };
+
+const PemFiles = z.strictObject({ cert: z.string(), key: z.string() });
+const Tls = z.strictObject({
+  /** PEM files for connections between nodes, each with a certificate signed by `ca`. */
+  peers: PemFiles.extend({ ca: z.string() }).or(z.literal(false)).optional(),
+  /** PEM files for connections from clients. */
+  clients: PemFiles.or(z.literal(false)).optional(),
+});
 
 /** The configuration of a node, in the file of `synod node --config`. Paths are relative to the file. */
 export const NodeConfig = z
@@ -23,7 +38,8 @@ export const NodeConfig = z
       .string()
       .min(16, { error: 'expected at least 16 characters' })
       .max(4096)
-      .refine((text) => !isPublished(text), OWN_SECRET),
+      .refine((text) => !isPublished(text), OWN_SECRET)
+      .refine((text) => !isUnexpanded(text), EXPANDED_SECRET),
     /** The addresses of all known nodes of the cluster, this one included. */
     nodes: z.record(NodeId, Addresses),
     /** The initial nodes of the cluster. The default is all of `nodes`. */
@@ -36,14 +52,11 @@ export const NodeConfig = z
         error: 'expected a string or false',
       })
       .refine((value) => value !== '' && !isPublished(value), OWN_SECRET)
+      .refine((value) => !isUnexpanded(value), EXPANDED_SECRET)
       .optional(),
+    /** False allows clear text between machines: for peers, for clients, or for both. */
     tls: z
-      .strictObject({
-        /** PEM files for connections between nodes, each with a certificate signed by `ca`. */
-        peers: z.strictObject({ cert: z.string(), key: z.string(), ca: z.string() }).optional(),
-        /** PEM files for connections from clients. */
-        clients: z.strictObject({ cert: z.string(), key: z.string() }).optional(),
-      })
+      .preprocess((value) => (value === false ? { peers: false, clients: false } : value), Tls)
       .default({}),
     settings: Settings.prefault({}),
   })
@@ -85,6 +98,32 @@ const describeValue = (value: unknown, [field]: readonly PropertyKey[]) =>
 /** Returns the initial nodes of the cluster, sorted by name. */
 export function initialNodesOf({ first, nodes }: Pick<NodeConfig, 'first' | 'nodes'>): NodeId[] {
   return [...(first ?? Object.keys(nodes))].sort();
+}
+
+/** Returns the addresses on which a node listens. */
+export const listenAddressesOf = ({ node, nodes, listen }: NodeConfig): Addresses =>
+  ({ ...nodes[node], ...listen }) as Addresses;
+
+/**
+ * The commands do not check this, because they must also work with the configuration of the previous release.
+ *
+ * @throws InputError if the node could send clear text to another machine, although the operator has not chosen that
+ */
+export function checkClearText(config: NodeConfig): void {
+  const { peer, client, http } = listenAddressesOf(config);
+  const dialed = Object.entries(config.nodes).flatMap(([id, other]) =>
+    id === config.node ? [] : other.peer,
+  );
+  for (const [field, addresses] of [
+    ['peers', [peer, http, ...dialed]],
+    ['clients', [client]],
+  ] as const) {
+    const remote = findRemoteAddress(addresses);
+    if (remote && config.tls[field] === undefined)
+      throw new InputError(
+        `tls: ${field}: missing: expected the files for TLS, because ${remote} is not a loopback address; to allow clear text, set "${field}" or all of "tls" to false`,
+      );
+  }
 }
 
 /**

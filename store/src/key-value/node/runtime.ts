@@ -136,6 +136,7 @@ export class Runtime extends NodeRuntime<StoreCommand, StoreReply, RequestRefusa
   /** Returns the reasons for which this node currently refuses some commands. */
   refusals(): Refusal[] {
     const refusals: Refusal[] = [];
+    if (this.awaitedNodes.length > 0) refusals.push({ kind: 'forming', awaited: this.awaitedNodes });
     if (this.snapshots.isReceivingLargeSnapshot) refusals.push({ kind: 'catching-up' });
     if (this.isRestoring) refusals.push({ kind: 'restoring' });
     const { storeBytes: maxBytes } = this.limits;

@@ -95,6 +95,8 @@ export interface Transport {
   ): void;
   /** Called before `start`. A node whose transport lacks this method does not wait for the marks of its peers. */
   exchangeMarks?(exchange: MarkExchange): void;
+  /** A node whose transport lacks this field does not wait until its cluster has formed (../runtime/formation.ts). */
+  readonly acquaintances?: Acquaintances;
   /** Sends messages without ever blocking. Messages to a peer that is too slow are lost. */
   send(to: NodeId, messages: readonly PeerMessage[]): void;
   /** The approximate number of bytes of a snapshot to put into one message. */
@@ -103,6 +105,13 @@ export interface Transport {
   countTraffic(peer: NodeId): number;
   /** Sets the nodes to communicate with. A node's addresses are null if the replicated log lacks them. */
   setNodes(nodes: ReadonlyMap<NodeId, Addresses | null>): void;
+}
+
+/** The nodes that have ever completed a handshake with this node, or with one of its peers. */
+export interface Acquaintances {
+  has(node: NodeId): boolean;
+  /** Makes a connected peer send its own acquaintances again. */
+  requestFrom(peer: NodeId): void;
 }
 
 /** Writes a line to the node's diagnostic log: a fixed message, and details as structured fields. */

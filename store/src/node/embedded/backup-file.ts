@@ -1,38 +1,32 @@
-/** Writes the file of a backup, which may replace an earlier backup but nothing else. */
+/** Writes the file of a backup, which may take the name of an earlier backup but of nothing else. */
 import { constants } from 'node:buffer';
 import { existsSync, readFileSync, realpathSync, statSync, writeFileSync } from 'node:fs';
 import { basename, dirname, sep } from 'node:path';
-import { archiveFile } from '../../../../src/support/archive-file.ts';
 import { InputError } from '../../../../src/support/input-error.ts';
 import { tryParseJson } from '../../../../src/support/json.ts';
 import { resolveLinkTarget } from '../../../../src/support/link-target.ts';
 import { identityPath } from '../storage/identity.ts';
 import { NODE_FILES } from '../storage/open.ts';
-import { replaceThroughPart } from '../storage/part-files.ts';
-
-/** @throws InputError if the file is not the backup's to replace */
-export async function writeBackupFile(file: string, nodeFolder: string, json: string): Promise<void> {
-  const target = resolveLinkTarget(file);
-  if (isNodeData(target, nodeFolder))
-    throw new InputError(`backup: ${file}: expected a file outside the node's folder`);
-  const earlierJson = readEarlierBackup(target);
-  if (earlierJson === undefined)
-    throw new InputError(`backup: ${file} exists and is not a backup: delete it, or choose another file`);
-  const hasOtherState = earlierJson !== '' && earlierJson !== json;
-  await replaceThroughPart(target, (part) => {
-    writeFileSync(part, `${json}\n`, { flag: 'r+' });
-    if (hasOtherState && predatesNode(target, nodeFolder)) archiveFile(target);
-  });
-}
+import { saveThroughPart } from '../storage/part-files.ts';
 
 /**
- * Returns whether a file may be from before the node's first start. The node may lack the file's state, because it has
- * lost its folder or was restored from an older backup. A backup has no slot, so only the times of the files can tell.
+ * Returns the path at which the earlier backup was kept, if it was.
+ *
+ * @throws InputError if the file exists and is no backup
  */
-function predatesNode(path: string, folder: string): boolean {
-  const writtenAt = (file: string): number => statSync(file, { throwIfNoEntry: false })?.mtimeMs ?? Infinity;
-  // The files of a running node may have been deleted, and its backup must then still succeed.
-  return writtenAt(path) < writtenAt(identityPath(folder));
+export async function writeBackupFile(
+  target: { readonly file: string; readonly replace: boolean },
+  nodeFolder: string,
+  json: string,
+): Promise<string | undefined> {
+  const { file } = target;
+  const path = resolveLinkTarget(file);
+  if (isNodeData(path, nodeFolder))
+    throw new InputError(`backup: ${file}: expected a file outside the node's folder`);
+  if (!isFreeOrBackup(path))
+    throw new InputError(`backup: ${file} exists and is not a backup: delete it, or choose another file`);
+  const write = (part: string) => writeFileSync(part, `${json}\n`, { flag: 'r+' });
+  return (await saveThroughPart(path, target, write)).keptAs;
 }
 
 /** Returns whether a path is in this node's folder, or is one of the files of another node. */
@@ -42,16 +36,12 @@ function isNodeData(path: string, folder: string): boolean {
   return NODE_FILES.includes(basename(path)) && existsSync(identityPath(parent));
 }
 
-/**
- * Returns the JSON of a backup, '' for a missing or empty file, and undefined for any other file. A backup is one whole line
- * of JSON without spaces between its tokens, so other JSON, such as package.json, is not one.
- */
-function readEarlierBackup(path: string): string | undefined {
+/** A backup is one whole line of JSON without spaces between its tokens, so other JSON, such as package.json, is not one. */
+function isFreeOrBackup(path: string): boolean {
   const stats = statSync(path, { throwIfNoEntry: false });
-  if (!stats) return '';
-  if (!stats.isFile() || stats.size > constants.MAX_STRING_LENGTH) return undefined;
+  if (!stats) return true;
+  if (!stats.isFile() || stats.size > constants.MAX_STRING_LENGTH) return false;
   const text = readFileSync(path, 'utf8');
   const json = text.trim();
-  const isBackup = text.endsWith('\n') && JSON.stringify(tryParseJson(json)) === json;
-  return json === '' || isBackup ? json : undefined;
+  return json === '' || (text.endsWith('\n') && JSON.stringify(tryParseJson(json)) === json);
 }

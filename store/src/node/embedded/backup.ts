@@ -21,6 +21,26 @@ const TURN_MS = 10;
 /** Peers that are down never send the digests for which a backup waits. */
 const MAX_COMPARISON_TURNS = 200;
 
+/** The options of `backup`. */
+export interface BackupOptions {
+  /** Overwrites an earlier backup, instead of keeping it under the next free number. */
+  readonly replace?: boolean;
+  /** Saves the state of a node that differs from a majority. */
+  readonly allowOutvoted?: boolean;
+  /** Saves a state that JSON changes, such as one with an object in two places. */
+  readonly allowChangedState?: boolean;
+}
+
+/** What `backup` has written, and where it has kept the earlier file. */
+export interface BackupResult {
+  /** The last slot that the file includes. */
+  readonly slot: number;
+  /** The path at which the earlier backup was kept, if it had another state. */
+  readonly keptAs?: string;
+}
+
+type BackupRequest = BackupOptions & { readonly file: string };
+
 interface RunningNode {
   readonly machine: Machine<unknown>;
   readonly folder: string;
@@ -39,15 +59,14 @@ interface BackupSource {
 }
 
 /**
- * Saves the state of a running node, and returns its slot.
+ * Saves the state of a running node.
  *
  * @throws StorageError if the node is outvoted, unless that is allowed
  */
 export async function backUpRunningNode(
   { machine, folder, runtime, host }: RunningNode,
-  file: string,
-  allowOutvoted: boolean,
-): Promise<number> {
+  request: BackupRequest,
+): Promise<BackupResult> {
   // The backup of an outvoted node promises no commands, and so needs no majority.
   if (!runtime.isOutvoted) await sendRequest(runtime, { kind: 'query', text: null });
   const { replica } = runtime.states();
@@ -56,21 +75,20 @@ export async function backUpRunningNode(
   // The last command may have made this node differ, and the peers' digests of its slot are still to come.
   for (let turn = 0; turn < MAX_COMPARISON_TURNS && runtime.awaitsDigests(slot); turn++) await sleep(TURN_MS);
   if (!runtime.isOutvoted) {
-    await writeBackup(
+    return await writeBackup(
       { machine, folder, saved, slot, announceWork: (chars) => runtime.announceWork(chars) },
-      file,
+      request,
       host.allowChangedReplies,
     );
-    return slot;
   }
-  if (!allowOutvoted) throw createOutvotedError(runtime.id);
+  if (request.allowOutvoted !== true) throw createOutvotedError(runtime.id);
 
   // The commands of a machine that is not deterministic would give another state, so the file gets the state in memory.
   while (runtime.isApplying) await yieldToEventLoop();
   const latest = runtime.states().replica;
   host.beginStep(() => false, /* isRepeated */ false);
-  await writeState(host.load(latest.machine as unknown as SavedState).state, folder, file);
-  return latest.applied;
+  const { state } = host.load(latest.machine as unknown as SavedState);
+  return await writeState(state, latest.applied, folder, request);
 }
 
 const createOutvotedError = (id: string) =>
@@ -112,10 +130,10 @@ export async function readStoppedNode(
 
 /** Computes the state anew from what the replica has saved, so a running node can go on changing its own state. */
 export async function writeBackup(
-  { machine, folder, saved, announceWork }: BackupSource,
-  file: string,
+  { machine, folder, saved, slot, announceWork }: BackupSource,
+  request: BackupRequest,
   allowChangedReplies: boolean,
-): Promise<void> {
+): Promise<BackupResult> {
   const initialJson = serializeInitialState(folder, machine.initial);
   const warnings = new Warnings(() => {});
   const host = new MachineHost(machine, warnings, initialJson, /* allowChangedReplies */ true);
@@ -128,13 +146,23 @@ export async function writeBackup(
       'backup: a stored command now gets another reply, so the file would not have the acknowledged state: use the machine that has applied the command, on the same version of Node, or allowChangedReplies: true if the command still has the same effect',
     );
   announceWork?.(chars);
-  await writeState(state, folder, file);
+  return await writeState(state, slot, folder, request);
 }
 
-async function writeState(state: unknown, folder: string, file: string): Promise<void> {
-  const { notJson } = findJsonProblems(state, 'state');
+async function writeState(
+  state: unknown,
+  slot: number,
+  folder: string,
+  { file, replace, allowChangedState }: BackupRequest,
+): Promise<BackupResult> {
+  const { notJson, changed } = findJsonProblems(state, 'state');
   if (notJson) throw new InputError(`backup: ${notJson}`);
-  await writeBackupFile(file, folder, JSON.stringify(state));
+  if (changed && allowChangedState !== true)
+    throw new InputError(
+      `backup: a restored node would get another state, because JSON changes this one (${changed}): convert the state with a command, or pass { allowChangedState: true } to save it anyway`,
+    );
+  const keptAs = await writeBackupFile({ file, replace: replace === true }, folder, JSON.stringify(state));
+  return { slot, ...(keptAs && { keptAs }) };
 }
 
 async function loadInTurns(host: MachineHost<unknown>, saved: SavedState): Promise<unknown> {

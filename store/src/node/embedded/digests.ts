@@ -33,9 +33,6 @@ type SlotDigest = z.infer<typeof SlotDigest>;
 export const Digests = z.strictObject({ type: z.literal('digests'), slots: z.array(SlotDigest).readonly() });
 export type Digests = z.infer<typeof Digests>;
 
-/** An outvoted node sends this after its digests. Nodes of 0.11.0 would refuse a new field. */
-export const OUTVOTED_NOTICE: Digests = { type: 'digests', slots: [] };
-
 declare module '../contracts/interfaces.ts' {
   interface ServiceMessages {
     digests: Digests;

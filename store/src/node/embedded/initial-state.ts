@@ -5,10 +5,14 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
+import { InputError } from '../../../../src/support/input-error.ts';
 import { tryParseJson } from '../../../../src/support/json.ts';
 import { replaceFile } from '../../../../src/support/replace-file.ts';
 import { toStorageError } from '../contracts/disk-error.ts';
+import { readIdentity } from '../storage/identity.ts';
 import { INITIAL_STATE_FILE } from '../storage/open.ts';
+import { findJsonProblems } from './state-guards.ts';
+import type { Warnings } from './warnings.ts';
 
 function readStored(folder: string): string | undefined {
   try {
@@ -24,6 +28,23 @@ export function serializeInitialState(folder: string, initial: unknown): string 
   const json = JSON.stringify(initial);
   const stored = readStored(folder) ?? json;
   return stored !== json && isDeepStrictEqual(tryParseJson(stored), JSON.parse(json)) ? stored : json;
+}
+
+/**
+ * Refuses an initial state that JSON changes. An existing folder only gets a warning, because its commands have been
+ * applied to the changed state, and must keep their effect.
+ */
+export function checkInitialState(folder: string, initial: unknown, warnings: Warnings): void {
+  const { changed } = findJsonProblems(initial, 'machine.initial');
+  if (!changed) return;
+  if (!readIdentity(folder))
+    throw new InputError(
+      `startNode: ${changed}: expected a state that JSON does not change; a cluster that has begun with this state needs JSON.parse(JSON.stringify(initial))`,
+    );
+  warnings.add(
+    'changed-initial',
+    `the machine may behave differently than in its own tests, because this folder has begun with the initial state as JSON: ${changed}`,
+  );
 }
 
 /** Call this only once the folder is known to belong to a machine with this initial state. */

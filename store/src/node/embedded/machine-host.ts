@@ -70,7 +70,6 @@ export class MachineHost<State> implements StoredMachine<SavedState>, UserMachin
     this.initialJson = initialJson;
     this.allowChangedReplies = allowChangedReplies;
     this.warnings = warnings;
-    this.warnOfChange(findJsonProblems(machine.initial, 'machine.initial').changed);
   }
 
   beginStep(isTurnOver: () => boolean, isRepeated: boolean): void {
@@ -190,14 +189,13 @@ export class MachineHost<State> implements StoredMachine<SavedState>, UserMachin
     return result.reply;
   }
 
-  /** A state that JSON cannot hold gets no new base. Its commands are kept instead, so nothing is lost. */
+  /** A state that JSON cannot hold, or would change, gets no new base. Its commands are kept instead, so nothing is lost. */
   private renewBase({ state, saved }: Live<State>): SavedState {
     try {
       const { notJson, changed } = findJsonProblems(state, 'state');
-      if (notJson) throw new TypeError(notJson);
+      if (notJson || changed) throw new TypeError(notJson ?? `JSON would change it: ${changed}`);
       const json = JSON.stringify(state);
       this.warnings.delete('not-json');
-      this.warnOfChange(changed);
       this.checkSize(json.length);
       // The next command parses the base, so that a running node has the same state as a restarted one.
       return withBase(json);
@@ -208,14 +206,6 @@ export class MachineHost<State> implements StoredMachine<SavedState>, UserMachin
       );
       return saved;
     }
-  }
-
-  private warnOfChange(change: string | undefined): void {
-    if (change)
-      this.warnings.add(
-        'changed-by-json',
-        `the machine may behave differently than in its own tests, because the node converts the state to JSON and back: ${change}`,
-      );
   }
 
   private checkSize(chars: number): void {

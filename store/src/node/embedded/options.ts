@@ -9,7 +9,8 @@ import {
   zodToInputError,
 } from '../../../../src/support/input-error.ts';
 import { HostAndPort, NodeId, parseHostAndPort } from '../contracts/interfaces.ts';
-import { isLoopback } from '../net/loopback.ts';
+import { EXPANDED_SECRET, isUnexpanded } from '../contracts/secret.ts';
+import { findRemoteAddress, isLoopback } from '../net/loopback.ts';
 import { Settings } from '../runtime/settings.ts';
 import { findJsonProblems } from './state-guards.ts';
 
@@ -37,8 +38,8 @@ export interface NodeOptions<State> {
   readonly first?: readonly string[];
   /** The address on which the node listens, if that is not its address in `peers`. */
   readonly listen?: string;
-  /** The paths of PEM files that encrypt the connections between peers. */
-  readonly tls?: { readonly cert: string; readonly key: string; readonly ca: string };
+  /** The paths of PEM files that encrypt the connections between peers. Off loopback, only `false` allows clear text. */
+  readonly tls?: { readonly cert: string; readonly key: string; readonly ca: string } | false;
   /** Timeouts and limits, as for a node of the store. */
   readonly settings?: Partial<Settings>;
   /** Lets the node run although a stored command now gets another reply. The command's effect must be the same. */
@@ -62,11 +63,15 @@ const Options = z.strictObject({
   folder: z.string().min(1),
   id: NodeId.optional(),
   peers: z.record(NodeId, HostAndPort).optional(),
-  key: z.string().min(16, { error: 'expected at least 16 characters' }).optional(),
+  key: z
+    .string()
+    .min(16, { error: 'expected at least 16 characters' })
+    .refine((text) => !isUnexpanded(text), EXPANDED_SECRET)
+    .optional(),
   firstStart: z.boolean().optional(),
   first: z.array(NodeId).min(1).optional(),
   listen: HostAndPort.optional(),
-  tls: z.strictObject({ cert: z.string(), key: z.string(), ca: z.string() }).optional(),
+  tls: z.strictObject({ cert: z.string(), key: z.string(), ca: z.string() }).or(z.literal(false)).optional(),
   settings: Settings.prefault({}),
   allowChangedReplies: z.boolean().optional(),
   onWarning: AnyFunction.optional(),
@@ -119,7 +124,13 @@ function findConflict(options: z.infer<typeof Options>): string | undefined {
     return 'peers: two nodes have the same address';
   if (key === PUBLISHED_KEY && !isLoopback(parseHostAndPort(options.listen ?? peers[id]!).host))
     return 'key: expected a secret of your own, such as the output of `openssl rand -hex 32`';
-  return key === undefined ? 'key: missing: expected the secret that the peers share' : undefined;
+  if (key === undefined) return 'key: missing: expected the secret that the peers share';
+  const remote =
+    options.tls === undefined &&
+    findRemoteAddress(Object.values({ ...peers, [id]: options.listen ?? peers[id] }));
+  return remote
+    ? `tls: missing: expected the files for TLS, or false to allow clear text, because ${remote} is not a loopback address`
+    : undefined;
 }
 
 /** Names a machine in the identity of its cluster. Folders store this text, so it must not change. */

@@ -78,7 +78,7 @@ export async function sendRequest(runtime: MachineRuntime, request: MachineReque
   );
   if (!('replies' in result)) {
     const reason = 'refused' in result ? result.refused.kind : result.unknown.kind;
-    throw new RequestError(reason, CAUSES[reason]);
+    throw new RequestError(reason, (reason === 'no-leader' && runtime.describeWait()) || CAUSES[reason]);
   }
   const reply = result.replies[0]!;
   if (typeof reply !== 'string')

@@ -2,12 +2,13 @@
 
 import { usableHeapBytes } from '../../../../src/support/heap-size.ts';
 import type { NodeEnvironment, NodeId, ServiceMessage } from '../contracts/interfaces.ts';
+import { describeWait } from '../runtime/formation.ts';
 import { computeLogLimits } from '../runtime/log-limits.ts';
 import type { BatchFormat } from '../runtime/request.ts';
 import { rolesFor } from '../runtime/roles.ts';
 import { NodeRuntime, type RuntimeOptions, startRuntime } from '../runtime/runtime.ts';
 import type { DurableState } from '../storage/rows.ts';
-import { DigestHistory, OUTVOTED_NOTICE } from './digests.ts';
+import { DigestHistory } from './digests.ts';
 import type { MachineReply } from './machine-calls.ts';
 import type { MachineHost } from './machine-host.ts';
 import { describeOutvoted, MajorityTally } from './majority.ts';
@@ -55,7 +56,6 @@ export class MachineRuntime extends NodeRuntime<MachineRequest, MachineReply> {
   private readonly warnings: Warnings;
   private readonly digests: DigestHistory;
   private readonly tally: MajorityTally;
-  private readonly isPeerOutvoted = new Map<NodeId, boolean>();
   private readonly storedSlotByPeer = new Map<NodeId, number>();
   /** A peer whose digests in the current interval have shown that it is ahead of this node. */
   private peerAhead: NodeId | undefined;
@@ -87,6 +87,11 @@ export class MachineRuntime extends NodeRuntime<MachineRequest, MachineReply> {
   /** Whether no other node has ever been a member, so that only this node applies commands. */
   get isAlone(): boolean {
     return this.members.usedNames.size === 1 && this.members.usedNames.has(this.id);
+  }
+
+  /** Says for whom the node waits, if its cluster has not formed yet. */
+  describeWait(): string | undefined {
+    return this.awaitedNodes.length > 0 ? describeWait(this.awaitedNodes) : undefined;
   }
 
   get isOutvoted(): boolean {
@@ -135,18 +140,14 @@ export class MachineRuntime extends NodeRuntime<MachineRequest, MachineReply> {
     this.warnIfStalled();
     const { nodes } = this.members;
     this.digests.forgetPeers((peer) => !nodes.has(peer));
-    const messages = [
-      this.digests.createMessage(this.storedSlot),
-      ...(this.isOutvoted ? [OUTVOTED_NOTICE] : []),
-    ];
+    const messages = [this.digests.createMessage(this.storedSlot)];
     for (const peer of nodes.keys()) if (peer !== this.id) this.flow.send(peer, messages);
   }
 
   protected override onServiceMessage(from: NodeId, message: ServiceMessage): void {
     if (message.type !== 'digests') return;
-    // Only `OUTVOTED_NOTICE` has no slot. It may come from a member of which a node that is behind has not yet learned.
+    // The message may come from a member of which a node that is behind has not yet learned.
     const latest = message.slots.at(-1);
-    this.isPeerOutvoted.set(from, latest === undefined);
     if (latest) this.storedSlotByPeer.set(from, latest.slot);
     if (latest && latest.slot > this.roles.replica.state.applied) this.peerAhead = from;
 
@@ -155,8 +156,8 @@ export class MachineRuntime extends NodeRuntime<MachineRequest, MachineReply> {
     for (const { slot, state } of message.slots) this.tally.add(from, slot, state, this.members.voters);
   }
 
-  protected override isStateOutvoted(node: NodeId): boolean {
-    return node === this.id ? this.isOutvoted : this.isPeerOutvoted.get(node) === true;
+  protected override isStateOutvoted(): boolean {
+    return this.isOutvoted;
   }
 
   private warnIfStalled(): void {

@@ -1,4 +1,5 @@
 /** Finds the parts of a user's state that would not be the same after a conversion to JSON and back. */
+import { types } from 'node:util';
 
 /** A fixed limit finds cycles, and does not depend on the stack of one node. */
 const MAX_DEPTH = 500;
@@ -62,6 +63,7 @@ function describeChange(value: object, keys: readonly string[], seen: Set<object
   if (seen.has(value) && !Object.isFrozen(value))
     return 'an object that is in two places becomes two objects';
   if (seen.size < MAX_REMEMBERED_OBJECTS) seen.add(value);
+  if (types.isProxy(value)) return 'a proxy becomes a plain object';
   if (Object.getOwnPropertySymbols(value).length > 0) return 'a field whose key is a symbol is removed';
   if (Array.isArray(value))
     return Array.isArray(Object.getPrototypeOf(value)) ? undefined : 'a subclass of Array becomes an array';

@@ -26,6 +26,8 @@ export interface TlsCredentials {
   readonly ca: string;
 }
 
+export type PeerTls = TlsCredentials & Renewable;
+
 export interface TransportOptions {
   /** The name of this node. */
   readonly self: NodeId;
@@ -42,8 +44,11 @@ export interface TransportOptions {
   readonly records: PeerRecords;
   /** The default decoder knows no messages of a service. */
   readonly decodeMessages?: MessageDecoder;
-  /** If set, connections use TLS, and both sides must present a certificate. */
-  readonly tls?: TlsCredentials & Renewable;
+  /**
+   * With credentials, connections use TLS, and both sides must present a certificate. False allows clear text. Without
+   * this option, only peers on this machine are dialed.
+   */
+  readonly tls?: PeerTls | false | undefined;
   /** Called when a peer refuses this node permanently. */
   readonly onRefused?: (peer: NodeId, reason: string) => void;
   /** Logs normal events, such as a new connection. */
@@ -63,8 +68,6 @@ export const HANDSHAKE_TIMEOUT_MS = 5000;
  * `maxMissed` intervals without such a frame. Counting intervals leaves out the time during which that node was blocked.
  */
 export const KEEP_ALIVE = { intervalMs: 500, maxMissed: 6 };
-
-type PeerTls = NonNullable<TransportOptions['tls']>;
 
 export const toServerTls = (tls: PeerTls): TlsOptions & Renewable => ({
   ...tls,

@@ -26,11 +26,11 @@ export type FolderId = z.infer<typeof FolderId>;
 const ANY_LEGACY_FOLDER = '0'.repeat(32);
 const isLegacyFolder = (folder: FolderId) => folder.startsWith('0');
 
-/** Nodes of 0.11.0 require `protocol`, the version that the peer spoke last. */
+/** Nodes of 0.12.0 require `protocol`, the version that the peer spoke last. */
 const RecordsByPeer = z.record(NodeId, z.object({ protocol: z.int().min(1), folder: FolderId.optional() }));
 type RecordsByPeer = z.infer<typeof RecordsByPeer>;
 
-/** The marks travel inside the records, where nodes of 0.11.0 ignore them. */
+/** The marks travel inside the records. */
 const MarksInRecords = z.record(NodeId, z.object({ mark: Mark.default({}) }));
 
 export class PeerRecords {
@@ -65,6 +65,10 @@ export class PeerRecords {
     if (!this.isAwaitingMembers) return;
     this.save(Object.fromEntries(members.map((id) => [id, { protocol: 1, folder: ANY_LEGACY_FOLDER }])));
     this.isAwaitingMembers = false;
+  }
+
+  knowsFolderOf(peer: NodeId): boolean {
+    return this.peers[peer]?.folder !== undefined;
   }
 
   /**

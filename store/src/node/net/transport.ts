@@ -10,6 +10,7 @@
  */
 import type { Socket } from 'node:net';
 import {
+  type Acquaintances,
   type Addresses,
   type NodeId,
   type PeerMessage,
@@ -45,6 +46,7 @@ import {
 } from './handshake.ts';
 import { Link, type MessageCounts } from './link.ts';
 import { Listener } from './listener.ts';
+import { isLoopback } from './loopback.ts';
 import { createMessageDecoder, type MessageDecoder } from './messages.ts';
 
 export type { Address, TlsCredentials, TransportOptions } from './connection.ts';
@@ -72,6 +74,11 @@ export async function openTransport(options: TransportOptions): Promise<TcpTrans
 export class TcpTransport implements Transport {
   readonly counts: MessageCounts = { sent: 0, received: 0, lost: 0 };
   readonly pieceBytes = SNAPSHOT_PIECE_BYTES;
+  readonly acquaintances: Acquaintances = {
+    has: (node) => this.options.records.knowsFolderOf(node),
+    // A peer sends its records whenever it connects.
+    requestFrom: (peer) => void this.incomingSockets.get(peer)?.destroy(),
+  };
   private readonly options: TransportOptions;
   private readonly decodeMessages: MessageDecoder;
   private readonly listener: Listener;
@@ -94,7 +101,7 @@ export class TcpTransport implements Transport {
     this.decodeMessages = options.decodeMessages ?? createMessageDecoder();
     const { tls, peers } = options;
     this.listener = new Listener(
-      tls && toServerTls(tls),
+      tls ? toServerTls(tls) : undefined,
       (socket) => this.acceptConnection(socket),
       getConnectionLimits().peers,
     );
@@ -138,6 +145,14 @@ export class TcpTransport implements Transport {
   private ensureLink(id: NodeId, address: Address): void {
     const existingLink = this.links.get(id);
     if (id === this.options.self || existingLink?.hasAddress(address)) return;
+    // The start has checked only the configured addresses, and this one may come from the log.
+    if (this.options.tls === undefined && !isLoopback(address.host)) {
+      this.options.warn?.(
+        'a peer on another machine is not dialed: set tls, to false if clear text is acceptable',
+        { peer: id },
+      );
+      return;
+    }
     existingLink?.close();
     const link = new Link(this.options, id, address, this.counts, {
       getMarks: () => this.exchange?.getMarks() ?? {},

@@ -48,6 +48,12 @@ export class OlderCopyGuard {
     return this.awaitedPeers.size === 0 && !this.isOlderCopy;
   }
 
+  /** Whether this node has promised a ballot, or has a mark that shows a ballot of any node. */
+  get knowsBallot(): boolean {
+    const { promised } = this.roles.acceptor.state;
+    return promised !== null || Object.values(this.marks ?? {}).some(({ ballot }) => ballot);
+  }
+
   /** Keeps the node from taking part until `stopAwaiting` has been called for each of these peers. */
   awaitPeers(peers: readonly NodeId[]): void {
     this.awaitedPeers = new Set(peers);

@@ -13,6 +13,7 @@ import type { Probe } from '../contracts/probe.ts';
 import { type DurableState, parseDurableState } from '../storage/rows.ts';
 import { clientOf, isReadingClient, nodeOf } from './actors.ts';
 import { FlowControl } from './flow-control.ts';
+import { Formation } from './formation.ts';
 import { LeaderDriver } from './leader-driver.ts';
 import { Liveness } from './liveness.ts';
 import type { LogLimits } from './log-limits.ts';
@@ -51,7 +52,7 @@ export interface RuntimeOptions {
   readonly limits: LogLimits;
   /** Writes changes of the membership to the diagnostic log. */
   readonly log?: Log;
-  /** Reports a slow leader. */
+  /** Reports a slow leader, and the nodes for which a new cluster waits. */
   readonly warn?: Log;
   /** Called with the new leader, or with null if no leader is known any longer. */
   readonly onLeaderChange?: (leader: NodeId | null) => void;
@@ -93,6 +94,7 @@ export class NodeRuntime<Command, Reply, Refusal = never> {
   protected readonly liveness: Liveness;
   private readonly slowLeader: SlowLeaderDetector;
   private readonly guard: OlderCopyGuard;
+  private readonly formation: Formation;
   protected readonly timers: Timers;
   protected readonly batcher: RequestBatcher<Command, Reply, Refusal>;
   private readonly leaderDriver: LeaderDriver;
@@ -132,6 +134,14 @@ export class NodeRuntime<Command, Reply, Refusal = never> {
     const { leader, replica } = this.roles;
     const guard = new OlderCopyGuard(id, this.roles, stored?.marks);
     this.guard = guard;
+    this.formation = new Formation({
+      id,
+      initialNodes: options.nodes,
+      transport,
+      startedAt: clock.now(),
+      knowsBallot: () => guard.knowsBallot,
+      warn: options.warn,
+    });
     const flow = new FlowControl({
       id,
       transport,
@@ -146,7 +156,7 @@ export class NodeRuntime<Command, Reply, Refusal = never> {
       machine,
       clock,
       resend: settings.resend,
-      isOutvoted: (peer = id) => this.isStateOutvoted?.(peer) ?? false,
+      isOutvoted: () => this.isStateOutvoted?.() ?? false,
     });
     const router = new MessageRouter(actors, (to, messages) => this.snapshots.send(to, messages), random);
     router.isLeaderEager = userMachine !== undefined;
@@ -269,6 +279,15 @@ export class NodeRuntime<Command, Reply, Refusal = never> {
     return this.options.id;
   }
 
+  /** The initial nodes that have yet to accept this new cluster. */
+  get awaitedNodes(): readonly NodeId[] {
+    return this.formation.listAwaited();
+  }
+
+  private get mayTakePart(): boolean {
+    return this.guard.mayTakePart && this.awaitedNodes.length === 0;
+  }
+
   private get tickIntervalMs(): number {
     return Math.max(1, Math.floor(this.options.settings.heartbeat / 2));
   }
@@ -303,8 +322,8 @@ export class NodeRuntime<Command, Reply, Refusal = never> {
   protected findLateRefusal?(commands: readonly Command[]): Refusal | undefined;
   /** Called when the replica has applied more of the log. */
   protected onApplied?(): void;
-  /** Returns whether the state of a node, which may be this node, is known to differ from that of a majority. */
-  protected isStateOutvoted?(node: NodeId): boolean;
+  /** Returns whether the state of this node is known to differ from that of a majority. */
+  protected isStateOutvoted?(): boolean;
   protected onTick?(now: number): void;
   protected onServiceMessage?(from: NodeId, message: ServiceMessage): void;
   protected onStop?(): void;
@@ -377,7 +396,8 @@ export class NodeRuntime<Command, Reply, Refusal = never> {
   }
 
   private receive(from: NodeId, messages: readonly (LogMessage | Probe | ServiceMessage)[]): void {
-    if (!this.guard.mayTakePart) return;
+    this.formation.noteMessages(from, messages);
+    if (!this.mayTakePart) return;
     const forRoles: LogMessage[] = [];
     for (const message of messages) {
       if (message.type === 'probe') this.slowLeader.handleProbe(from, message);
@@ -426,7 +446,7 @@ export class NodeRuntime<Command, Reply, Refusal = never> {
 
   /** Handles all messages in the inbox, sends the messages that may leave, and starts a write if needed. */
   private processInbox(): void {
-    if (this.isProcessing || this.isStopped || !this.guard.mayTakePart) return;
+    if (this.isProcessing || this.isStopped || !this.mayTakePart) return;
     this.isProcessing = true;
     try {
       this.drainInbox();
@@ -507,7 +527,8 @@ export class NodeRuntime<Command, Reply, Refusal = never> {
     const now = clock.now();
     this.batcher.tick(now, this.liveness);
     this.onTick?.(now);
-    if (this.guard.mayTakePart) this.fireTimers(now);
+    this.formation.warnIfWaiting(now);
+    if (this.mayTakePart) this.fireTimers(now);
     if (this.guard.isOlderCopy) this.writer.writeLast(() => this.fail(new OlderCopyError(this.id)));
 
     this.processInbox();

@@ -6,7 +6,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { synod } from '../../../../test/cli/run.ts';
-import { NodeConfig } from '../../../src/key-value/node/config.ts';
+import { checkClearText, NodeConfig } from '../../../src/key-value/node/config.ts';
 import { parseHostAndPort } from '../../../src/node/contracts/interfaces.ts';
 
 const root = new URL('../../../../', import.meta.url);
@@ -98,6 +98,7 @@ describe('the compose file', () => {
       const [{ source, target } = { source: '', target: '' }] = service.configs;
       const config = NodeConfig.parse(JSON.parse(configs[source]?.content ?? ''));
       expect(config.node).toBe(name);
+      expect(() => checkClearText(config)).not.toThrow();
       expect(config.key).toBe(environment.SYNOD_KEY);
       expect(config.password).toBe(environment.SYNOD_PASSWORD);
       expect(service.command.trim().split(/\s+/)).toEqual(['node', '--config', target]);

@@ -2,7 +2,9 @@
  * Malformed messages and requests must not crash a node, hang it or leak memory. The long suite sends far
  * more.
  */
+import { readFileSync } from 'node:fs';
 import { connect, type Socket } from 'node:net';
+import { join } from 'node:path';
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
@@ -35,11 +37,15 @@ const GROWTH = 16 * 2 ** 20;
 
 let where: Place;
 let nodes: RunningNode[];
+let folderOfN3: string;
 
 beforeAll(async () => {
   where = await place(3);
-  // Start two of the three nodes. The tests impersonate the third.
-  nodes = await Promise.all(where.configs.slice(0, 2).map((config) => runNode(config, { firstStart: true })));
+  // The third node stops once the cluster has formed, and the tests then impersonate that node.
+  nodes = await Promise.all(where.configs.map((config) => runNode(config, { firstStart: true })));
+  await vi.waitUntil(() => nodes.every(({ runtime }) => runtime.status().leader !== null), 20_000);
+  await nodes.pop()?.stop();
+  folderOfN3 = JSON.parse(readFileSync(join(config().data, 'peers.json'), 'utf8')).n3.folder;
   await vi.waitUntil(() => nodes.every(({ runtime }) => runtime.status().leader !== null), 20_000);
 });
 
@@ -138,7 +144,7 @@ describe('a malformed peer message', () => {
       cluster: `${config().cluster} of n1, n2, n3`,
       from: 'n3',
       to: 'n1',
-      nonce: createNonce('c'.repeat(32)),
+      nonce: createNonce(folderOfN3),
     };
   };
 

@@ -4,7 +4,7 @@ import { expect, onTestFinished, test, vi } from 'vitest';
 import { usableHeapBytes } from '../../../../src/support/heap-size.ts';
 import { synod } from '../../../../test/cli/run.ts';
 import { fetchFromNode } from '../../../src/key-value/http/fetch.ts';
-import { fetchWithPermit } from '../../../src/key-value/http/permit.ts';
+import { fetchWithPermit, toStoreSecret } from '../../../src/key-value/http/permit.ts';
 import { computeHeapForStore, computeMemoryLimits } from '../../../src/key-value/node/memory-limits.ts';
 import { nodes } from './running.ts';
 
@@ -82,12 +82,9 @@ test('a store over its memory limit loads all keys, and refuses only commands th
   expect(await ask('n1', 'EXISTS', ...keys)).toBe(keys.length);
   expect(await ask('n1', 'SET', 'more', '1')).toMatch(/^OOM .* 272 MiB/);
   const url = `http://${configOf('n1').nodes['n1']?.http}`;
-  const restored = await fetchWithPermit(
-    configOf('n1'),
-    `${url}/store`,
-    'POST',
-    '{"step":"add","entries":[["more","1"]]}',
-  );
+  const restored = await fetchWithPermit(toStoreSecret(configOf('n1')), `${url}/store`, {
+    body: '{"step":"add","entries":[["more","1"]]}',
+  });
   expect(restored.status).toBe(200);
   expect(await restored.json()).toEqual({ error: await ask('n1', 'SET', 'more', '1') });
   // The metric shows the limit that the node enforces, which is fixed when the node starts.

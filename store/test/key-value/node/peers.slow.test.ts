@@ -8,7 +8,7 @@ import { nodes } from './running.ts';
 
 const [own, theirs] = ['a'.repeat(32), 'b'.repeat(32)];
 
-test('records survive a restart, in the form that 0.11.0 reads', () => {
+test('records survive a restart, in the form that the previous release reads', () => {
   const file = join(temporaryFolder(), 'peers.json');
   new PeerRecords(own, file).record('n2', theirs);
   expect(new PeerRecords(own, file).rejectionReason('n2', own)).toContain('n2 has already taken part');
@@ -25,17 +25,6 @@ test('records learned from a peer fill gaps, but never overwrite existing values
     n2: { protocol: 6, folder: own },
     n3: { protocol: 3 },
   });
-});
-
-test('a majority of a new cluster executes every command, although a node has never connected', async () => {
-  const { start, agree, ask } = await nodes(3);
-  await start('n1', true);
-  await start('n2', true);
-  await agree('n1', 'n2');
-  expect(await ask('n1', 'DECR', 'seats')).toBe(-1);
-  expect(await ask('n2', 'TTL', 'seats')).toBe(-1);
-  expect(await ask('n2', 'SET', 'lock', 'ann', 'PX', '50')).toBe('OK');
-  await expect.poll(() => ask('n1', 'EXISTS', 'lock')).toBe(0);
 });
 
 test('a node that has lost its data is refused under its name, and its acknowledged writes are kept', async () => {

@@ -58,9 +58,10 @@ test('the store of the survivor is restored into a new cluster', async () => {
 });
 
 test('a restore of keys that expire needs only a majority of the new cluster', async () => {
-  const { where, start, agree } = await nodes(3);
-  for (const id of ['n1', 'n2']) await start(id, true);
-  await agree('n1', 'n2');
+  const { where, start, stop, agree } = await nodes(3);
+  for (const id of ['n1', 'n2', 'n3']) await start(id, true);
+  await agree('n1', 'n2', 'n3');
+  await stop('n3');
   const backup = join(where.folder, 'store.backup');
   const machine = withKey(null, 'lock', 'ann', 600_000) as never;
   await writeFile(backup, streamBackup('old', { applied: 1, machine }));

@@ -1,7 +1,7 @@
 /** What `synod restore` accepts and refuses, and the fencing tokens after a restore. */
-import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { synod, temporaryFolder } from '../../../../test/cli/run.ts';
 import { StoreClient } from '../../../src/cli/store-transfer.ts';
@@ -67,7 +67,8 @@ test('an interrupted restore keeps clients, backups and other restores away, unt
   });
   onTestFinished(() => spy.mockRestore());
   expect(await run('restore', file)).toMatchObject(refused('interrupted'));
-  expect(await ask('DBSIZE')).toBe(500);
+  // The first batch has 500 lines, including the header.
+  expect(await ask('DBSIZE')).toBe(499);
   for (const words of [
     ['GET', 'k1'],
     ['SET', 'k1', '2'],
@@ -107,34 +108,60 @@ test('every restore raises the generation, which is not counted, listed or backe
   expect((await restore(later)).generation).toBe(second.generation + 1);
 });
 
-test('the backup of a new, empty cluster does not replace the file that is to be restored', async () => {
-  const [file, { run }] = [await writeBackup(3), await startStore()];
-  expect(await run('backup', file)).toMatchObject(refused('restore that file'));
-  expect((await run('restore', file)).stdout).toMatch(/^✓ 3 keys/);
-  expect((await run('backup', file)).stdout).toMatch(/^✓ 3 keys/);
-});
-
-test('nor does the backup of a new cluster to which a client has written keys', async () => {
+test('a backup keeps an earlier file with other content, unless --replace is given', async () => {
   const [file, { run, ask }] = [await writeBackup(3), await startStore()];
-  await ask('SET', 'session', '1');
-  expect(await run('backup', file)).toMatchObject(refused('restore that file'));
-  await ask('MSET', 'a', '1', 'b', '1', 'c', '1');
-  expect(await run('backup', file)).toMatchObject(refused('restore that file'));
+  const earlier = readFileSync(file, 'utf8');
+  const listFiles = () => readdirSync(dirname(file)).sort();
+  writeFileSync(`${file}.1`, 'another file');
+  expect((await run('backup', file)).stdout).toMatch(/^✓ 0 keys .* was kept as .*\.2\n$/);
+  expect((await run('backup', file)).stdout).toMatch(/^✓ 0 keys [^;]*$/);
+  await ask('SET', 'a', '1');
+  expect((await run('backup', file, '--replace')).stdout).toMatch(/^✓ 1 key [^;]*$/);
+  expect(listFiles()).toEqual(['store.backup', 'store.backup.1', 'store.backup.2']);
+  expect([1, 2].map((suffix) => readFileSync(`${file}.${suffix}`, 'utf8'))).toEqual([
+    'another file',
+    earlier,
+  ]);
+
+  const damaged = readFileSync(file, 'utf8').replace('"a"', '"b"');
+  writeFileSync(file, damaged);
+  const { keptAs } = JSON.parse((await run('backup', file, '--json')).stdout);
+  expect(readFileSync(keptAs, 'utf8')).toBe(damaged);
 });
 
-test('after an older backup is restored, the first backup keeps the newer file, and later ones keep nothing', async () => {
-  const [older, newer, { run }] = [await writeBackup(3), await writeBackup(4), await startStore()];
-  const newerText = readFileSync(newer, 'utf8');
-  writeFileSync(`${newer}.1`, 'another file');
-  await run('restore', older);
-  expect((await run('backup', newer)).stdout).toMatch(/^✓ 3 keys .* was kept as .*\.2\n$/);
-  expect((await run('backup', newer)).stdout).toMatch(/^✓ 3 keys [^;]*$/);
-  expect([1, 2].map((suffix) => readFileSync(`${newer}.${suffix}`, 'utf8'))).toEqual([
-    'another file',
-    newerText,
-  ]);
-  expect(existsSync(`${newer}.3`)).toBe(false);
-});
+test.each([
+  ['another backup', async () => readFileSync(await writeBackup(1200, '2'))],
+  ['its own start', async (text: string) => text.split('\n').slice(0, 1000).join('\n')],
+])(
+  'a restore loads nothing from a file that has become %s, and continues with the earlier file',
+  async (_, change) => {
+    const [file, { runtime, ask, run }] = [await writeBackup(1200), await startStore()];
+    const text = readFileSync(file, 'utf8');
+    const changed = await change(text);
+    const { request } = StoreClient.prototype;
+    const spy = vi.spyOn(StoreClient.prototype, 'request').mockImplementation(function (
+      this: StoreClient,
+      node,
+      body,
+    ) {
+      if (body?.includes('"set-generation"')) writeFileSync(file, changed);
+      return request.call(this, node, body);
+    });
+    onTestFinished(() => spy.mockRestore());
+    expect(await run('restore', file)).toMatchObject({
+      status: 2,
+      stderr: expect.stringContaining('has changed during the restore'),
+    });
+    expect(runtime.isRestoring).toBe(true);
+
+    spy.mockRestore();
+    writeFileSync(file, text);
+    expect((await run('restore', file)).stdout).toMatch(/: restored\n$/);
+    expect(await ask('MGET', ...Array.from({ length: 1200 }, (_, index) => `k${index}`))).toEqual(
+      Array(1200).fill('1'),
+    );
+  },
+);
 
 test('a client cannot write a reserved key', async () => {
   const { ask } = await startStore();

@@ -6,10 +6,15 @@ import { createClient } from '@redis/client';
 import * as fc from 'fast-check';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { synod, temporaryFolder } from '../../../../test/cli/run.ts';
-import { fetchWithPermit } from '../../../src/key-value/http/permit.ts';
+import {
+  fetchWithPermit,
+  PermitVerifier,
+  toStatusSecret,
+  toStoreSecret,
+} from '../../../src/key-value/http/permit.ts';
 import { entriesOf, type StringMap, withValue } from '../../../src/key-value/machine/map.ts';
 import { isReservedKey } from '../../../src/key-value/machine/reserved-keys.ts';
-import { checkBackup, readBackupEntries, streamBackup } from '../../../src/key-value/node/backup.ts';
+import { checkBackup, readEntryBatches, streamBackup } from '../../../src/key-value/node/backup.ts';
 import { runNode } from '../../../src/key-value/server.ts';
 import { place } from '../../key-value/node/machine.ts';
 
@@ -26,7 +31,8 @@ async function saved(map: StringMap, slot = 7): Promise<string> {
 
 async function restored(file: string): Promise<StringMap> {
   const entries: (readonly [string, string])[] = [];
-  for await (const [key, value] of readBackupEntries(file)) entries.push([key, value]);
+  for await (const batch of readEntryBatches(await checkBackup(file)))
+    for (const [key, value] of batch) entries.push([key, value]);
   return mapOf(entries);
 }
 
@@ -163,15 +169,17 @@ test('downloading the store requires the cluster key, and a request cannot be re
   });
   const url = `http://${config.nodes['n1']?.http}/store`;
   expect((await fetch(url)).status).toBe(401);
-  expect((await fetchWithPermit({ ...config, key: 'another key of the tests' }, url, 'GET')).status).toBe(
-    401,
-  );
+  expect(
+    (await fetchWithPermit(toStoreSecret({ ...config, key: 'another key of the tests' }), url)).status,
+  ).toBe(401);
 
-  const sent = vi.spyOn(globalThis, 'fetch');
-  expect((await fetchWithPermit(config, url, 'GET')).status).toBe(200);
-  const [, request] = sent.mock.lastCall ?? [];
+  const sent = vi.spyOn(PermitVerifier.prototype, 'readAuthorizedBody');
+  expect((await fetchWithPermit(toStoreSecret(config), url)).status).toBe(200);
+  const { authorization = '' } = sent.mock.lastCall![0].headers;
   sent.mockRestore();
-  expect((await fetch(url, request)).status).toBe(401);
+  expect(authorization).toMatch(/^Synod /);
+  expect((await fetch(url, { headers: { authorization } })).status).toBe(401);
+  expect((await fetchWithPermit(toStatusSecret(config), url)).status).toBe(401);
 
   const file = join(temporaryFolder(), 'config.json');
   writeFileSync(file, JSON.stringify({ ...config, key: 'another key of the tests' }));
