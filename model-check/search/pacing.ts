@@ -34,7 +34,8 @@ export function yieldToEventLoop(): Promise<void> {
       resolve();
     };
     // In Node, `onmessage` would load the whole of `fetch` for the class of its event.
-    if ('once' in port1) port1.once('message', finish);
+    const nodePort = port1 as { once?(event: 'message', listener: () => void): unknown };
+    if (nodePort.once) nodePort.once('message', finish);
     else Object.assign(port1, { onmessage: finish });
     port2.postMessage(null);
   });

@@ -107,7 +107,8 @@ function peakSizeIfGrowing(sizes: readonly number[]): number | undefined {
  * object.
  */
 function measureFields(value: unknown, path: string, record: (path: string, size: number) => void): void {
-  if (typeof value === 'number') record(path, Math.abs(value));
+  if (typeof value === 'number' || typeof value === 'bigint') record(path, Math.abs(Number(value)));
+  else if (value instanceof Set || value instanceof Map) measureFields([...value.values()], path, record);
   else if (typeof value === 'string') record(path, value.length);
   else if (Array.isArray(value)) {
     record(path, value.length);
