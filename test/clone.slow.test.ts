@@ -47,7 +47,7 @@ test('a build runs only while its sources are unchanged, unless it is installed'
 });
 
 test.each([
-  ['./test/register.slow.test.ts test/version.test.ts', true],
+  ['./test/register.slow.test.ts test/exports.test.ts', true],
   ['test/register', true],
   ['test/cli --exclude test/cli/disk.slow.test.ts', false],
 ])('npm test -- %s selects a slow file: %s', async (args, isSelected) => {

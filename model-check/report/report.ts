@@ -79,10 +79,21 @@ export const Counterexample = z.strictObject({
    */
   repeated: count.optional(),
   /**
-   * Present if the run shows that Raft servers do not recover. The faults end before the step `start`. From then on,
+   * Present if the run shows that servers do not recover. The faults end before the step `start`. From then on,
    * the servers in `connected` run a fair schedule, whose rounds are alike from the step `repeatsFrom` on.
    */
-  recovery: z.strictObject({ connected: z.array(z.string()), start: count, repeatsFrom: count }).optional(),
+  recovery: z
+    .strictObject({
+      connected: z.array(z.string()),
+      start: count,
+      repeatsFrom: count,
+      /** The number of the walk, and the size of its cluster. The report may have other configurations too. */
+      walk: count.optional(),
+      servers: count.optional(),
+      /** What else may cause the stall, if not a bug. The run is then that of a warning, and not of a violation. */
+      doubt: z.string().optional(),
+    })
+    .optional(),
   /** A description of what is wrong at the end of the run. */
   facts: z.string(),
 });
@@ -255,20 +266,8 @@ export const Report = z.strictObject({
       }),
     )
     .optional(),
-  /** The comparison with the responses that an earlier check stored in a lock file (`--lock`). */
-  lock: z
-    .strictObject({
-      /**
-       * Whether the search was skipped because the programs still give the stored responses. If so, all
-       * figures except those in `foreign` come from the earlier check.
-       */
-      unchanged: z.boolean(),
-      /** The reason why the lock file does not apply to this check, if the responses were not compared. */
-      reason: z.string().optional(),
-      /** Descriptions of the responses that have changed. */
-      changed: z.array(z.strictObject({ actor: z.string(), text: z.string() })),
-    })
-    .optional(),
+  /** Only saved reports have this field, which the option `--lock` wrote up to 0.12.0. */
+  lock: Json.optional(),
   /** The number of explored steps that change the state. */
   transitions: count,
   /**

@@ -106,10 +106,12 @@ function mergeTwoReports(left: SimulationReport, right: SimulationReport): Simul
   );
 
   // A report shows the counterexample of only one violated property. Take it from the report that has the
-  // first violation of that property.
+  // first violation of that property. Without a violation, a report may have the run of a stall.
   const shown = selectPropertyToShow(properties);
-  const counterexampleSource = [left, right].find(({ properties: results }) =>
-    results.some(({ name, first }) => name === shown?.name && first?.walk === shown.first?.walk),
+  const counterexampleSource = [left, right].find(({ properties: results, counterexample }) =>
+    shown
+      ? results.some(({ name, first }) => name === shown.name && first?.walk === shown.first?.walk)
+      : counterexample,
   );
 
   const { counterexample: _, ...sharedFields } = left;

@@ -75,9 +75,9 @@ export type Sampler = (walk: number) => PlayedWalk | Promise<PlayedWalk>;
 /** Lets a caller divide the walks among threads or stretches of time. */
 export interface SamplingHooks {
   /** The number of the first walk, which lets a sample continue an earlier one. */
-  readonly firstWalk?: number;
+  readonly firstWalk?: number | undefined;
   /** Ends the sample between two walks. Unlike the time limit, it does not cut the shrinking short. */
-  readonly shouldPause?: () => boolean;
+  readonly shouldPause?: () => boolean | Promise<boolean>;
   /** Returns a walk that another thread has taken without a violation, or undefined if this thread must take it. */
   readonly takeElsewhere?: (walk: number) => Promise<FinishedWalk | undefined>;
   /** Called after each walk of this thread, before a violation is shrunk. */
@@ -89,19 +89,31 @@ const PROGRESS_INTERVAL_MS = 1000;
 const FIRST_REPEATED_WALKS = 10;
 const REPEATED_WALK_INTERVAL = 25;
 
+/** A stall that need not be a bug ends the walks too, but only with a warning. */
+const isViolation = (found: Counterexample | undefined): found is Counterexample =>
+  found !== undefined && found.recovery?.doubt === undefined;
+
 export class Sampling {
   readonly options: SimulationOptions &
     Required<Pick<SimulationOptions, 'seed' | 'shard' | 'walks' | 'steps'>>;
   readonly limits: Limits;
-  readonly totals = new WalkTotals();
+  readonly totals: WalkTotals;
   stopped: StopReason | null = null;
   private readonly startTime = performance.now();
   private readonly properties: readonly { readonly name: string }[];
   private readonly yieldIfDue = createThrottledYield();
   private lastProgressTime = this.startTime;
 
-  /** @param properties the properties whose violations the progress names */
-  constructor(options: SimulationOptions, properties: readonly { readonly name: string }[] = []) {
+  /**
+   * @param properties the properties whose violations the progress names
+   * @param totals the earlier walks, if this sample continues another one
+   */
+  constructor(
+    options: SimulationOptions,
+    properties: readonly { readonly name: string }[] = [],
+    totals = new WalkTotals(),
+  ) {
+    this.totals = totals;
     const { seed = 1, shard = { index: 0, of: 1 }, walks = 10_000, steps = 1_000 } = options;
     this.options = { ...options, seed, shard, walks, steps };
     this.limits = new Limits(options);
@@ -111,7 +123,8 @@ export class Sampling {
   async takeWalks(sampler: Sampler, hooks: SamplingHooks = {}): Promise<Counterexample | undefined> {
     const { shard, walks } = this.options;
     const { firstWalk = shard.index, shouldPause, takeElsewhere, onWalk } = hooks;
-    for (let walk = firstWalk; walk < walks && !(await this.pause()) && !shouldPause?.(); walk += shard.of) {
+    for (let walk = firstWalk; walk < walks; walk += shard.of) {
+      if ((await this.pause()) || (await shouldPause?.())) break;
       const takenElsewhere = await takeElsewhere?.(walk);
       if (takenElsewhere) {
         this.totals.add(takenElsewhere);
@@ -122,12 +135,12 @@ export class Sampling {
       const unrepeatable = isRepeated ? await repeat?.() : undefined;
       onWalk?.(finished, shorten !== undefined || unrepeatable !== undefined);
       const counterexample = unrepeatable ?? (await shorten?.(() => this.pause()));
-      const violations = counterexample
+      const violations = isViolation(counterexample)
         ? [{ name: counterexample.property, length: counterexample.length }]
         : [];
       this.totals.add({ ...finished, matches: [...finished.matches, ...violations] });
       if (!counterexample) continue;
-      this.stopped = { kind: 'violation' };
+      this.stopped = { kind: violations.length > 0 ? 'violation' : 'warnings' };
       return counterexample;
     }
     return undefined;
@@ -171,7 +184,7 @@ export class Sampling {
       system: system.name,
       configuration: configuration ?? {},
       mutant: mutant ?? null,
-      verdict: counterexample ? 'violated' : 'incomplete',
+      verdict: isViolation(counterexample) ? 'violated' : 'incomplete',
       covers: [...system.covers],
       ...(system.restricted === undefined ? {} : { restricted: system.restricted }),
       ...(episodes && { episodes }),

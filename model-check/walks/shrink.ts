@@ -9,12 +9,15 @@ import { type Move, type SteeredRun, typeOfEvent } from './steered-run.ts';
  * Leaving out an election lowers the term in every later message, and leaving out a request renames the later
  * requests. A delivery is therefore identified by the move that sent the message, and not by its content. Any other
  * event is replaced by one of its type, if that is all that the actor can take.
+ *
+ * @param repeated the counterpart of each move that an earlier call has repeated in this run
+ * @returns that map, with the counterparts of these moves
  */
 export async function repeatMoves<S, M extends Envelope, E>(
   run: SteeredRun<S, M, E>,
   moves: readonly Move<M, E>[],
-): Promise<void> {
-  const repeated = new Map<Move<M, E>, Move<M, E> | undefined>();
+  repeated = new Map<Move<M, E>, Move<M, E> | undefined>(),
+): Promise<typeof repeated> {
   for (const move of moves) {
     const { actor, event, send } = move;
     let isTaken = false;
@@ -35,6 +38,7 @@ export async function repeatMoves<S, M extends Envelope, E>(
     }
     if (isTaken) repeated.set(move, run.moves.at(-1));
   }
+  return repeated;
 }
 
 /**

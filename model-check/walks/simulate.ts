@@ -20,7 +20,7 @@ import { describePath } from '../search/path.ts';
 import { SystemTables } from '../search/system-tables.ts';
 import type { Envelope, System } from '../system/system.ts';
 import { SystemError } from '../system/system-error.ts';
-import { EpisodeWalker, type RunSource, type WalkScript } from './episode-walker.ts';
+import { EpisodeWalker, type RunSource } from './episode-walker.ts';
 import { Sampling, type SamplingHooks, type SimulationOptions } from './sampling.ts';
 import { type SimulationReport, selectPropertyToShow } from './simulation-report.ts';
 import { TabulatedRun } from './tabulated-run.ts';
@@ -32,7 +32,6 @@ export type { Shard, SimulationOptions, SimulationProgress } from './sampling.ts
 /** What the check of external programs adds to walks by episodes. */
 export interface EpisodeHooks<S, M extends Envelope, E>
   extends SamplingHooks,
-    WalkScript<S, M, E>,
     Pick<RunSource<TabulatedRun<S, M, E>>, 'repeat'> {
   /** Called when the tables are dropped. From then on, the actors get only states that they reach anew. */
   readonly onTablesDropped?: () => void;
@@ -110,7 +109,7 @@ class Simulation<S, M extends Envelope, E> {
     await this.verifyPurity(tables, recordings);
     await repeatInFreshRealm(this.declared, recordings);
 
-    return sampling.buildReport(tables.system, counterexample, this.hooks.ending?.property, tables.bytes);
+    return sampling.buildReport(tables.system, counterexample, /* ending */ undefined, tables.bytes);
   }
 
   private async walkUniformly(): Promise<Walked<S, M, E>> {
@@ -153,7 +152,7 @@ class Simulation<S, M extends Envelope, E> {
       start: (initial, chooseBelow) => new TabulatedRun(tables, initial, chooseBelow),
       repeat: hooks.repeat,
     };
-    const walker = new EpisodeWalker(source, sampling.options, hooks);
+    const walker = new EpisodeWalker(source, sampling.options, /* script */ {});
     const counterexample = await sampling.takeWalks(async (walk) => {
       if (tables.tabulation.totalLocalStates > MAX_EPISODE_LOCAL_STATES) {
         await this.verifyPurity(tables);

@@ -29,7 +29,7 @@ export const SimulationReport = z.strictObject({
   accepted: z.literal(true).optional(),
   /** The names of the warnings that the user has accepted as false alarms. */
   acceptedWarnings: z.array(z.string()).optional(),
-  /** Present if the sample would have passed without its warnings. */
+  /** Present if warnings keep the sample from passing, and no limit has ended it. */
   failedByWarnings: z.literal(true).optional(),
   /** The bounds of the system, in words. */
   covers: z.array(z.string()),
@@ -110,7 +110,7 @@ export const SimulationReport = z.strictObject({
   ),
   /**
    * The first walk that violates the property which `selectPropertyToShow` picks, up to the violation. A
-   * shorter run may exist.
+   * shorter run may exist. Without a violation, it is the stall of the warning `no-recovery`, if there is one.
    */
   counterexample: Counterexample.optional(),
 });

@@ -76,7 +76,7 @@ function replayServers(
   return replayPrograms(
     kind,
     saved,
-    { ...DEFAULT_CALL_LIMITS, ...(!isCommand && { createServer: server }) },
+    { ...DEFAULT_CALL_LIMITS, flag: 'assertFixed', ...(!isCommand && { createServer: server }) },
     locate,
   );
 }

@@ -75,17 +75,24 @@ async function assertSample(
   };
   const { report, system } = await checkPrograms(kind, {
     options: withoutUndefined(options),
-    callOptions: { ...DEFAULT_CALL_LIMITS, ...(createServer && { createServer, onException }) },
+    callOptions: {
+      ...DEFAULT_CALL_LIMITS,
+      flag: place(['server']),
+      ...(createServer && { createServer, onException }),
+    },
     skipLemmas: { names: skipLemmas, place: place(['skipLemmas']) },
     acceptSampled: true,
     strict,
     acceptedWarnings,
   });
   if (!report.accepted) {
-    const lines = formatReportLines(report, { ...system, foldsRepeats: true }).map(renderWithoutColors);
+    const lines = formatReportLines(report, { ...system, foldsRepeats: true, isAssertion: true }).map(
+      renderWithoutColors,
+    );
     const cause = report.counterexample?.property === 'well-behaved' ? latestException : undefined;
     throw Object.assign(new Error(lines.join('\n'), cause === undefined ? {} : { cause }), { report });
   }
-  for (const line of formatWarnings(report)) printToStderr(`${report.system}: ${line}`);
+  for (const line of formatWarnings(report, /* isAssertion */ true))
+    printToStderr(`${report.system}: ${line}`);
   return report;
 }

@@ -38,16 +38,8 @@ export async function loadRequestedSystem(request: CheckRequest): Promise<Loaded
   return { ...buildSystem(request.recipe, request.place), source: 'built-in' };
 }
 
-/**
- * Rejects the options that do not apply to a user's module. `--lock` never applies. The others depend on
- * whether any actor of the module is an external program.
- */
-function rejectUnsupportedModuleOptions({ run, recipe, place }: CheckRequest, { actors }: AnySystem): void {
-  if (run.lock !== undefined)
-    throw new InputError(
-      `${place(['lock'])} cannot be used with ${recipe.system}: lock files are not supported for modules`,
-    );
-
+/** Rejects the options that do not apply to a user's module, which depend on whether any actor is an external program. */
+function rejectUnsupportedModuleOptions({ run, place }: CheckRequest, { actors }: AnySystem): void {
   const [firstProgram] = filterProgramActors(actors);
   // This describes the mode `externalProgram` of refusals.ts, which is off if `enabledBy` is undefined.
   const externalProgram = {

@@ -14,14 +14,13 @@ import type {
   SearchedKind,
   WalkedKind,
 } from './programs/kind.ts';
-import { resolveSkippedLemmas } from './programs/lemmas.ts';
 import { type CallOptions, createCheckLimits, type ExternalCheckOptions } from './programs/limits.ts';
-import { LockedParts } from './programs/lock/reuse.ts';
 import { type SampleResult, toSampleReport } from './programs/plan/report.ts';
 import { runSampleStages, searchPart } from './programs/plan/run.ts';
 import type { CheckResult } from './programs/plan/stage.ts';
 import { concludeProgramCheck } from './programs/plan/unchecked.ts';
 import type { Replay, SavedViolation } from './programs/replay.ts';
+import { resolveSkipped } from './programs/skipped.ts';
 
 type SearchRequest = ProgramRequest<ExternalCheckOptions>;
 type WalkRequest = ProgramRequest<SimulationOptions>;
@@ -50,14 +49,15 @@ export function replayPrograms(
 }
 
 function createContext<Options extends ExternalCheckOptions | SimulationOptions>(
-  { properties }: ProgramKind,
+  { properties, skipsRequirements }: ProgramKind,
   { options, callOptions, skipLemmas, strict, acceptedWarnings }: ProgramRequest<Options>,
 ): PlanContext<Options> {
   return {
     options,
     callOptions,
-    skippedLemmas:
-      skipLemmas && resolveSkippedLemmas(skipLemmas.names, properties, options.properties, skipLemmas.place),
+    skipped:
+      skipLemmas &&
+      resolveSkipped(skipLemmas.names, properties, options.properties, skipLemmas.place, skipsRequirements),
     policy: { strict, acceptedWarnings },
   };
 }
@@ -70,15 +70,13 @@ async function search(kind: SearchedKind, request: SearchRequest): Promise<Combi
   });
   const limits = createCheckLimits(context.options);
   const plan = kind.plan(context);
-  const locked = request.lock && new LockedParts(request.lock);
   const results: CheckResult[] = [];
   for (const part of plan.parts) {
-    const result = await (locked && 'confirm' in part ? locked.search(part) : searchPart(part));
+    const result = await searchPart(part);
     results.push(result);
     if (result.report.verdict === 'violated' || limits.getStopReason() !== null) break;
   }
   const combined = (await plan.combine?.(results)) ?? results[0]!;
-  locked?.save(combined.report);
   return {
     ...combined,
     report: concludeProgramCheck(combined.report, context.policy, context.options.properties),

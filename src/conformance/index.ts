@@ -10,10 +10,7 @@ export type {
   ProgramKind,
   SampledKind,
 } from './programs/kind.ts';
-export { resolveSkippedLemmas } from './programs/lemmas.ts';
 export { type CallOptions, DEFAULT_CALL_LIMITS, type Status } from './programs/limits.ts';
-export type { Lock } from './programs/lock/lock.ts';
-export type { LockStore } from './programs/lock/reuse.ts';
 export type { SampleResult } from './programs/plan/report.ts';
 export { type Extent, formatBounds, type SearchScope, withRemarks } from './programs/plan/scope.ts';
 export { filterProgramActors } from './programs/program.ts';
@@ -21,6 +18,7 @@ export { LONGER_OPERATIONS } from './programs/protocol.ts';
 export type { Replay, SavedViolation } from './programs/replay.ts';
 export type { ExternalRole } from './programs/role.ts';
 export { CHANGED_RESPONSE } from './programs/show.ts';
+export { resolveSkipped } from './programs/skipped.ts';
 export { splitQuotedStderr } from './programs/stderr.ts';
 export { WELL_BEHAVED, WELL_BEHAVED_PROPERTY } from './programs/well-behaved.ts';
 export type { CreateServer, ServerCall, ServerEvent, ServerSelf } from './servers/function-types.ts';

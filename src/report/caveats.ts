@@ -76,15 +76,16 @@ export function formatAssumptions(report: AnyReport): string[] {
 }
 
 /** Formats a line for each warning, which ends with the warning's name, and says how to accept a false alarm. */
-export function formatWarnings(report: AnyReport): string[] {
+export function formatWarnings(report: AnyReport, isAssertion = false): string[] {
   const warnings = isWalkReport(report) ? (report.namedWarnings ?? []) : listWarnings(report);
   const lines = warnings.map(({ name, text }) => `warning: ${text} [${name}]`);
   if (!report.failedByWarnings) return lines;
   const names = new Set(warnings.map(({ name }) => name));
   const name = names.size === 1 ? [...names][0] : 'NAME';
+  const option = `acceptedWarnings: ['${name}']`;
   return [
     ...lines,
-    `for a false alarm, add --accept-warning ${name}, or acceptedWarnings: ['${name}'] in code`,
+    `for a false alarm, add ${isAssertion ? option : `--accept-warning ${name}, or ${option} in code`}`,
   ];
 }
 

@@ -12,13 +12,15 @@ import type { AnySystem } from '../systems/registry.ts';
 import { formatChanges, formatValue } from './changes.ts';
 import { colors as pc } from './colors.ts';
 import { formatStepCount } from './rows.ts';
-import { foldSteps, listCaptions } from './run-shape.ts';
+import { foldSteps, listCaptions, nameFailure } from './run-shape.ts';
 import { formatStderrLines } from './terminal.ts';
 
 /** The parts of a system that printing needs. All are optional, because `synod merge` may have no system. */
 export type PrintedSystem = Partial<Pick<AnySystem, 'name' | 'show' | 'describeMessage' | 'properties'>> & {
   /** Whether to fold steps that say little, such as heartbeats and flushes. */
   readonly foldsRepeats?: boolean;
+  /** Whether advice names the options of an assertion, instead of the flags of the command. */
+  readonly isAssertion?: boolean;
 };
 
 /** Returns whether a system, or the system of a report, is Raft with external programs as its servers. */
@@ -109,7 +111,7 @@ export function formatCounterexampleLines(
   const formatRemark = (remark: string) => remark && pc.yellow(remark);
 
   return [
-    `${pc.bold(pc.red(`${property} is violated`))} in ${formatStepCount(length)}${lengthRemark}.${statement === property ? '' : ` ${pc.dim(statement)}`}`,
+    `${pc.bold(pc.red(nameFailure(counterexample)))} in ${formatStepCount(length)}${lengthRemark}.${statement === property ? '' : ` ${pc.dim(statement)}`}`,
     '',
     ...(initial ? [`starts in ${formatValue(initial, system.show)}`, ''] : []),
     ...explainSteps(system.foldsRepeats ? foldSteps(counterexample) : steps, system).flatMap(

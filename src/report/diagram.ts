@@ -2,7 +2,7 @@ import type { Counterexample, CounterexampleStep } from '../../model-check/index
 import { toTruncatedJson, truncateText } from '../support/brief.ts';
 import { escapeMermaid } from '../support/escape.ts';
 import type { AnySystem } from '../systems/registry.ts';
-import { findCycle } from './run-shape.ts';
+import { findCycle, nameFailure } from './run-shape.ts';
 
 /**
  * Renders a counterexample as a Mermaid sequence diagram, with a lane for each actor that takes part. A
@@ -11,7 +11,7 @@ import { findCycle } from './run-shape.ts';
  * Mermaid, its first steps are omitted.
  */
 export function renderMermaidDiagram(counterexample: Counterexample, system: AnySystem): string {
-  const { property, steps, facts } = counterexample;
+  const { steps, facts } = counterexample;
   const cycle = findCycle(counterexample);
   const involvedActors = new Set(steps.flatMap(({ actor, message }) => [actor, ...senderOf(message)]));
   const lanes = system.actors.map(({ name }) => name).filter((name) => involvedActors.has(name));
@@ -45,7 +45,7 @@ export function renderMermaidDiagram(counterexample: Counterexample, system: Any
     ...shownSteps.flat(),
     ...(lanes.length === 0
       ? []
-      : [`Note over ${outerLanes}: ${toLabel(`${property} is violated: ${facts}`)}`]),
+      : [`Note over ${outerLanes}: ${toLabel(`${nameFailure(counterexample)}: ${facts}`)}`]),
   ];
   return `sequenceDiagram\n${lines.map((line) => `  ${line}\n`).join('')}`;
 }

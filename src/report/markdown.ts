@@ -86,7 +86,7 @@ export function renderMarkdownSummary(
   if (notes.length > 0) appendIfFits(...renderCodeBlock('text', notes.map(renderWithoutColors).join('\n')));
   if (counterexample)
     appendIfFits(
-      `Violated in ${formatStepCount(counterexample.length)}: ${toSafeText(counterexample.property)}`,
+      `${counterexample.recovery?.doubt ? 'Stalled' : 'Violated'} in ${formatStepCount(counterexample.length)}: ${toSafeText(counterexample.property)}`,
       '',
       ...renderCodeBlock('mermaid', renderMermaidDiagram(counterexample, system).replace(/\n$/, '')),
     );

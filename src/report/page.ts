@@ -11,7 +11,7 @@ import { formatValue } from './changes.ts';
 import { type ExplainedStep, explainSteps } from './counterexample.ts';
 import { formatReportTitle, listReportNotes } from './junit.ts';
 import { type AnyReport, formatStepCount } from './rows.ts';
-import { findCycle } from './run-shape.ts';
+import { findCycle, nameFailure } from './run-shape.ts';
 
 const STYLE = `
 :root { color-scheme: light dark; --ink: light-dark(#1c2128, #e6edf3); --paper: light-dark(#fff, #14171c);
@@ -49,7 +49,7 @@ const MAX_WIDE_LANES = 6;
 
 export function renderRunPage(report: AnyReport, counterexample: Counterexample, system: AnySystem): string {
   const { property, statement, length, initial, facts } = counterexample;
-  const heading = escapeXml(`${property} is violated in ${formatStepCount(length)}`);
+  const heading = escapeXml(`${nameFailure(counterexample)} in ${formatStepCount(length)}`);
   const notes = listReportNotes(report);
   return [
     '<!doctype html>',

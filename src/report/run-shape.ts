@@ -14,8 +14,11 @@ export function describeMinimality(
   report: AnyReport,
   { properties = [] }: Partial<Pick<AnySystem, 'properties'>>,
 ): string {
-  if (isWalkReport(report))
-    return ` (walk ${formatInteger(selectPropertyToShow(report.properties)?.first?.walk ?? 0)}; not necessarily the shortest run)`;
+  if (isWalkReport(report)) {
+    const walk =
+      report.counterexample?.recovery?.walk ?? selectPropertyToShow(report.properties)?.first?.walk;
+    return ` (walk ${formatInteger(walk ?? 0)}; not necessarily the shortest run)`;
+  }
   if (report.counterexample?.isShortest === false) return ' (not necessarily the shortest run)';
   // A fair run is not minimized, and a failed scripted run is as long as the part of the script that works.
   const isScripted = properties.some(
@@ -25,6 +28,10 @@ export function describeMinimality(
   const isPartial = report.restricted || report.deadMessages?.unverified;
   return isPartial ? ' (the shortest of the runs explored)' : ' (the shortest run)';
 }
+
+/** A stall that the wrapper may cause is not called a violation. */
+export const nameFailure = ({ property, recovery }: Counterexample): string =>
+  recovery?.doubt ? 'the servers stall' : `${property} is violated`;
 
 /** Returns the number of the first step of the cycle, and a caption. Returns undefined if there is no cycle. */
 export function findCycle({ length, repeated }: Counterexample): { start: number; text: string } | undefined {

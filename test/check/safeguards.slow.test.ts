@@ -256,17 +256,12 @@ describe.each(Object.entries(PROGRAMS))('%s', (_, toArguments) => {
     expect(refusal(await synod('check', ...toArguments({}), '--variants'))).toContain('--variants');
   });
 
-  test('fail on a warning after their lock file', needsTool('python3'), async () => {
-    const lock = join(temporaryFolder(), 'synod.lock');
-    const args = ['check', ...toArguments({ program: 'no-restart' }), '--lock', lock, '--json'];
+  test('fail on a warning, unless it is accepted', needsTool('python3'), async () => {
+    const args = ['check', ...toArguments({ program: 'no-restart' }), '--json'];
     expect((await synod(...args)).status).toBe(3);
     // Without a restart, the goal that an acceptor comes back is not reached either.
     const accepted = ['no-restart', 'unreached-goal'].flatMap((name) => ['--accept-warning', name]);
-    expect(reportIn(await synod(...args, ...accepted))).toMatchObject({
-      verdict: 'holds',
-      lock: { unchanged: true },
-    });
-    expect((await synod(...args)).status).toBe(3);
+    expect(reportIn(await synod(...args, ...accepted)).verdict).toBe('holds');
   });
 });
 

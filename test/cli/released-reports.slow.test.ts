@@ -1,16 +1,17 @@
 /**
- * The counterexamples and lock files of the releases stay usable. `programs-*.tar.gz` has them, with their programs.
+ * The counterexamples of the releases stay usable. `programs-*.tar.gz` has them, with their programs.
  * The archive's `cases.json` has the arguments with which each file was written.
  */
 import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, test } from 'vitest';
+import { Report } from '../../src/index.ts';
 import { budget } from '../budget.ts';
 import { fixturePath, releasesSince } from '../fixtures.ts';
 import type { Any } from '../model-check/untyped.ts';
 import { needsTool } from '../needs.ts';
-import { folderForAll, linkPackage, reportIn, spawnSynod } from './run.ts';
+import { folderForAll, linkPackage, spawnSynod } from './run.ts';
 
 const commits = [...releasesSince('03144a9'), '3b949a8'];
 const archiveOf = (commit: string) => fixturePath('released', `programs-${commit}.tar.gz`);
@@ -31,7 +32,6 @@ function differsFromNext(commit: string, name: string): boolean {
 describe.each(commits)('the release %s', needsTool('python3'), (commit) => {
   const archive = archiveOf(commit);
   const cases = extract(commit, 'cases.json');
-  const isLast = commit === commits.at(-1);
   /** CI tries the cases that `isNeeded` selects, and one case of each release. The releases take turns with the cases. */
   function selectNames(all: object, isNeeded: (name: string) => boolean): string[] {
     const names = Object.keys(all);
@@ -56,21 +56,9 @@ describe.each(commits)('the release %s', needsTool('python3'), (commit) => {
       expect(replayed.stdout).toContain(`${property} is violated in ${length} steps`);
     },
   );
+});
 
-  const locks = selectNames(cases.locks, () => isLast);
-  test.each(locks)('wrote a lock file that is read and renewed: %s', async (name) => {
-    // The walks of --quick take most of the time, and an old lock is stale whatever their number.
-    // The locks of the last release test the reuse without --walks.
-    const isShortened = !isLast && cases.locks[name].includes('--quick');
-    const fewWalks = budget({ ci: isShortened ? ['--walks', '1'] : [], night: [] });
-    const check = () => synod('check', ...cases.locks[name], ...fewWalks, '--lock', `${name}.lock`, '--json');
-    const first = await check();
-    expect(first.status, first.stderr).toBe(0);
-    // A lock file is valid for one build of Synod, so this check searches again.
-    expect(reportIn(first).lock).toMatchObject({
-      unchanged: false,
-      reason: expect.stringMatching(/Synod/),
-    });
-    expect(reportIn(await check()).lock).toMatchObject({ unchanged: true });
-  });
+test('a report with the field of the former option --lock is still valid', () => {
+  const saved = readFileSync(fixturePath('released', 'report-with-lock-e20fe9d7.json'), 'utf8');
+  expect(Report.parse(JSON.parse(saved))).toHaveProperty('lock.unchanged', false);
 });

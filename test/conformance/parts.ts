@@ -5,10 +5,10 @@ import { checkPrograms } from '../../src/conformance/frame.ts';
 import { searchDesignPrograms } from '../../src/conformance/kinds/design-programs.ts';
 import { sampleLogServers as createKind } from '../../src/conformance/kinds/log-servers.ts';
 import type { LogServerPrograms } from '../../src/conformance/log-servers/walks.ts';
-import { createPaxosPart } from '../../src/conformance/paxos/part.ts';
+import { createPaxosPart } from '../../src/conformance/paxos/suite.ts';
 import type { CallOptions, ExternalCheckOptions } from '../../src/conformance/programs/limits.ts';
 import { searchPart } from '../../src/conformance/programs/plan/run.ts';
-import { createRaftPart } from '../../src/conformance/raft/part.ts';
+import { createRaftPart } from '../../src/conformance/raft/check.ts';
 import type { AnySystem } from '../../src/systems/registry.ts';
 
 export const checkPlan = (...part: Parameters<typeof createPaxosPart>) =>
@@ -31,7 +31,7 @@ export async function checkUserSystem(
   const plan = searchDesignPrograms(system).plan({
     options,
     callOptions,
-    skippedLemmas: undefined,
+    skipped: undefined,
     policy: {},
   });
   return (await searchPart([...plan.parts][0]!)).report;

@@ -44,7 +44,13 @@ const learn: Section = {
 const check: Section = {
   'Check in the browser': inDocs('check'),
   'Check your code': inDocs('is-my-code-paxos', 'your-own-service'),
-  'Check Paxos code': inDocs('your-own-implementation', 'port-protocol', 'port-check', 'multi-paxos-server'),
+  'Check Paxos code': inDocs(
+    'your-own-implementation',
+    'port-protocol',
+    'port-check',
+    'whole-servers',
+    'multi-paxos-server',
+  ),
   'Check Raft code': inDocs('first-raft-server', 'your-own-raft'),
   'Check a design': [
     ...inDocs('first-bug', 'your-own-system', 'liveness', 'warnings', 'low-level-systems'),

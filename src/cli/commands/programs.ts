@@ -1,8 +1,7 @@
-/** Gives a kind of program the threads, signals, progress line and lock file of the command, and prints its report. */
+/** Gives a kind of program the threads, signals and progress line of the command, and prints its report. */
 import { checkPrograms } from '../../conformance/frame.ts';
 import type { ProgramKind, Status } from '../../conformance/index.ts';
 import type { BuiltSystem } from '../../systems/registry.ts';
-import { openLockFile } from '../lock.ts';
 import { outputReport } from '../output.ts';
 import {
   type CheckRequest,
@@ -17,7 +16,6 @@ const toProgramSettings = ({ run, place }: CheckRequest, status: Status) => ({
   callOptions: getExternalCallLimits(run, status),
   skipLemmas: { names: run.skipLemma, place: place(['skipLemma']) },
   acceptSampled: run.acceptSampled,
-  lock: run.lock === undefined ? undefined : openLockFile(run.lock),
   ...getWarningPolicy(run),
 });
 

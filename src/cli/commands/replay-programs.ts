@@ -3,9 +3,9 @@
 import { replayPrograms } from '../../conformance/frame.ts';
 import type { CallOptions, ProgramKind, Replay, SavedViolation, Trace } from '../../conformance/index.ts';
 import { searchDesignPrograms } from '../../conformance/kinds/design-programs.ts';
-import { sampleLogServers, traceLogServers } from '../../conformance/kinds/log-servers.ts';
+import { sampleLogServers } from '../../conformance/kinds/log-servers.ts';
 import { searchPaxosRoles } from '../../conformance/kinds/paxos-roles.ts';
-import { sampleRaftServers, traceRaftServers } from '../../conformance/kinds/raft-servers.ts';
+import { sampleRaftServers, traceServers } from '../../conformance/kinds/raft-servers.ts';
 import type { PlaceFormatter } from '../../support/input-error.ts';
 import type { AnySystem } from '../../systems/registry.ts';
 import { getExternalCallLimits } from '../request.ts';
@@ -32,12 +32,8 @@ export const replayDesignPrograms = (
   locate: PlaceFormatter,
 ): Promise<Replay> => replayPrograms(searchDesignPrograms(design), saved, getCallOptions(run), locate);
 
-export function traceGivenServers(
-  name: string,
-  { system, replayed, steps }: Replay,
-  run: RunOptions,
-): Promise<Trace> {
+export function traceGivenServers({ system, replayed, steps }: Replay, run: RunOptions): Promise<Trace> {
   const programs = { commands: run.server ?? [], callOptions: getCallOptions(run) };
   const servers = system.actors.map((actor) => actor.name);
-  return (name === 'raft' ? traceRaftServers : traceLogServers)(programs, servers, replayed?.steps ?? steps);
+  return traceServers(programs, servers, replayed?.steps ?? steps);
 }

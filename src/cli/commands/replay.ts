@@ -106,7 +106,7 @@ async function replayReport(
   if (hasPrograms) {
     const { replayGivenPrograms, traceGivenServers } = await importPrograms();
     const replay = await replayGivenPrograms(report, run, locate);
-    const trace = run.verbose ? await traceGivenServers(report.system, replay, run) : undefined;
+    const trace = run.verbose ? await traceGivenServers(replay, run) : undefined;
     return { replay, subject: run.server ? 'servers' : 'programs', trace };
   }
   const system = await rebuildReportedSystem(report, locate);

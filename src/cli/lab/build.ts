@@ -15,7 +15,7 @@ const PROBE_TIMEOUT_MS = 120_000;
 
 /**
  * The shell command that starts the server. The environment variable SYNOD_LAB names the temporary folder,
- * so that reports and lock files are the same in each run.
+ * so that reports are the same in each run.
  */
 export const SERVER_COMMAND = '"$SYNOD_LAB/server"';
 /** Starts the server in the adapter's mode for walks. See src/lab-adapter/walks.go. */

@@ -73,7 +73,7 @@ export async function checkSolution(
   try {
     return await check(request, describeSearchAssumptions(probe, run.quick === true));
   } catch (error) {
-    const isDefaultCheck = !hasExplicitBounds(request) && !run.randomWalks && run.lock === undefined;
+    const isDefaultCheck = !hasExplicitBounds(request) && !run.randomWalks;
     if (!(error instanceof HiddenStateError) || !isDefaultCheck) throw error;
     if (run.verbose)
       printToStderr('That is no bug: the search cannot tell the states apart. Only walks follow.');

@@ -8,7 +8,7 @@ import {
   type SavedViolation,
   type Trace,
 } from '../../conformance/index.ts';
-import { sampleRaftServers, traceRaftServers } from '../../conformance/kinds/raft-servers.ts';
+import { sampleRaftServers, traceServers } from '../../conformance/kinds/raft-servers.ts';
 import type { PlaceFormatter } from '../../support/input-error.ts';
 import { EXACT_WALK_COMMAND, SERVER_COMMAND } from './build.ts';
 import { VIOLATION_LINE } from './cause.ts';
@@ -22,7 +22,8 @@ export async function replaySolution(
   locate: PlaceFormatter,
 ): Promise<Replay & { trace: Trace }> {
   // The report of an unbounded walk leaves out the bounds that do not apply.
-  const command = 'campaigns' in saved.configuration ? SERVER_COMMAND : EXACT_WALK_COMMAND;
+  const isSearched = 'campaigns' in saved.configuration && !saved.counterexample.recovery;
+  const command = isSearched ? SERVER_COMMAND : EXACT_WALK_COMMAND;
   const programs = { commands: [command], walkCommands: [command] };
   const replay = await replayPrograms(sampleRaftServers(programs), saved, DEFAULT_CALL_LIMITS, locate);
 
@@ -37,5 +38,5 @@ export async function replaySolution(
   const logging = { commands: [`${command} ${LOG_FILE}`], callOptions: DEFAULT_CALL_LIMITS };
   const servers = replay.system.actors.map(({ name }) => name);
   const steps = replay.replayed?.steps ?? replay.steps;
-  return { ...replay, steps, trace: await traceRaftServers(logging, servers, steps, { readOutput }) };
+  return { ...replay, steps, trace: await traceServers(logging, servers, steps, { readOutput }) };
 }

@@ -19,8 +19,8 @@ export class HiddenStateError extends InputError {
   readonly explanation: string;
 
   constructor({ folder }: Solution, { text }: ProgramFinding) {
-    // The checker names the first part of the response that differs, such as state.rf.votedFor.
-    const field = /^state\.(rf\.\w+)/.exec(text.split(CHANGED_RESPONSE).at(-1) ?? '')?.[1];
+    // The checker names the first part of the response that differs, such as rf.votedFor.
+    const field = /^(?:state\.)?(rf\.\w+)/.exec(text.split(CHANGED_RESPONSE).at(-1) ?? '')?.[1];
     const explanation = `${field ?? 'the result of a step'} depends on something that the adapter cannot see, which need not be a bug. Move variables that outlive an RPC into the Raft struct, and mark fields that depend on time or chance with the tag \`synod:"ignore"\``;
     super(`${folder}: no verdict, because ${explanation}`);
     this.explanation = explanation;

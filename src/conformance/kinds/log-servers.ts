@@ -4,16 +4,14 @@ import { z } from 'zod';
 import { SimulationReport, selectPropertyToShow } from '../../../model-check/internal.ts';
 import { parseInput } from '../../support/input-error.ts';
 import { ClusterSize, LOG_SERVER_PROPERTIES, planLogSample } from '../log-servers/check.ts';
-import { ADAPTED_PROTOCOL } from '../log-servers/protocol.ts';
 import { type LogServerPrograms, replayLogServers } from '../log-servers/walks.ts';
 import type { SampledKind } from '../programs/kind.ts';
-import { listReplayedProperties, type SavedViolation } from '../programs/replay.ts';
-import { type Trace, traceServers } from '../servers/trace.ts';
-import type { WalkedPrograms } from '../servers/walks.ts';
+import { listReplayedProperties } from '../programs/replay.ts';
+import { chooseStallPolicy } from '../servers/recovery.ts';
 
 export { ClusterSize, NoCrashes } from '../log-servers/check.ts';
 
-export interface LogServers extends Omit<LogServerPrograms, 'callOptions' | 'skippedLemmas'> {
+export interface LogServers extends Omit<LogServerPrograms, 'callOptions' | 'skipped'> {
   /** The only size of cluster to sample. */
   readonly servers?: number | undefined;
 }
@@ -29,12 +27,19 @@ export function sampleLogServers({ servers, ...programs }: LogServers): SampledK
   return {
     method: 'sample',
     properties: LOG_SERVER_PROPERTIES,
-    plan: ({ options, callOptions, skippedLemmas }) =>
-      planLogSample({ ...programs, callOptions, skippedLemmas }, options, servers),
+    skipsRequirements: true,
+    plan: ({ options, callOptions, skipped, policy }) =>
+      planLogSample(
+        { ...programs, callOptions, skipped, onStall: chooseStallPolicy(policy) },
+        options,
+        servers,
+      ),
     replay(report, callOptions, locate) {
-      const { configuration, seed, properties } = parseInput(LogServerReport, report, locate);
-      const walk = selectPropertyToShow(properties)?.first?.walk ?? 0;
       const { counterexample } = report;
+      const size = counterexample.recovery?.servers ?? report.configuration['servers'];
+      const saved = { ...report, configuration: { servers: size } };
+      const { configuration, seed, properties } = parseInput(LogServerReport, saved, locate);
+      const walk = counterexample.recovery?.walk ?? selectPropertyToShow(properties)?.first?.walk ?? 0;
       const known = LOG_SERVER_PROPERTIES.map(({ name }) => name);
       const selected = listReplayedProperties(report).filter((name) => known.includes(name));
       return replayLogServers(
@@ -44,9 +49,3 @@ export function sampleLogServers({ servers, ...programs }: LogServers): SampledK
     },
   };
 }
-
-export const traceLogServers = (
-  programs: WalkedPrograms,
-  names: readonly string[],
-  steps: SavedViolation['counterexample']['steps'],
-): Promise<Trace> => traceServers(programs, names, steps, { adaptedProtocol: ADAPTED_PROTOCOL });

@@ -1,19 +1,19 @@
 /** Programs, or roles in this process, that play some roles of Paxos or Multi-Paxos. */
 import { MultiPaxosConfiguration, PaxosConfiguration } from '../../../spec/index.ts';
 import { uniqueBy, withoutUndefined } from '../../support/collections.ts';
-import { createPaxosPart } from '../paxos/part.ts';
 import { createScenario } from '../paxos/plan.ts';
 import { type PortOptions, planPort, planRoles, withDefaultLearners } from '../paxos/port.ts';
 import { replayRoles } from '../paxos/replay.ts';
 import type { PaxosPrograms } from '../paxos/scenario.ts';
 import type { Setup } from '../paxos/setup/setup.ts';
 import { type RoleCommands, withStartedRoles } from '../paxos/startup.ts';
+import { createPaxosPart } from '../paxos/suite.ts';
 import { listRunProperties } from '../paxos/walks/report.ts';
 import type { ProgramProperty, SearchedKind, WalkedKind } from '../programs/kind.ts';
-import { withoutLemmas } from '../programs/lemmas.ts';
 import { withNestedChanges } from '../programs/nested-changes.ts';
 import { withRemarks } from '../programs/plan/scope.ts';
 import type { ExternalRoleName } from '../programs/protocol.ts';
+import { describeSkipped, withoutSkipped } from '../programs/skipped.ts';
 import { withPrograms } from '../programs/system.ts';
 import { walkPrograms } from '../programs/walks.ts';
 import { WELL_BEHAVED } from '../programs/well-behaved.ts';
@@ -34,8 +34,8 @@ export function searchPaxosRoles(subject: PaxosRoles): SearchedKind {
   return {
     method: 'search',
     properties: listProperties(createSetup(subject), commands),
-    plan({ options, callOptions, skippedLemmas, policy }) {
-      const programs = { commands, callOptions, sampling, skippedLemmas, checkOptions: options };
+    plan({ options, callOptions, skipped, policy }) {
+      const programs = { commands, callOptions, sampling, skipped, checkOptions: options };
       const portOptions = { system, bounds, isQuick, ...policy };
       if (isPort) return planPort(programs, portOptions);
       return { parts: [createPaxosPart(planRoles(commands, portOptions), programs)] };
@@ -50,10 +50,10 @@ export function walkPaxosRoles(subject: PaxosRoles): WalkedKind {
   return {
     method: 'walks',
     properties: listProperties(setup, commands, 'only a check without --random-walks tests it'),
-    plan: ({ options, callOptions, skippedLemmas }) => ({
+    plan: ({ options, callOptions, skipped }) => ({
       walk: () =>
         withStartedRoles(setup, commands, callOptions, async (roles) => {
-          const system = withoutLemmas(withPrograms(setup, roles), skippedLemmas);
+          const system = withoutSkipped(withPrograms(setup, roles), skipped);
           const isWalked = (name: string) =>
             system.properties.some((each) => each.name === name && !each.notApplicable);
           const properties = options.properties?.filter(isWalked);
@@ -63,7 +63,7 @@ export function walkPaxosRoles(subject: PaxosRoles): WalkedKind {
           });
           const leftOut = [
             'progress, other configurations, and unusual rounds, values and names, because of --random-walks',
-            ...(skippedLemmas ?? []).map((name) => `the lemma ${name}, because you skipped it`),
+            ...describeSkipped(skipped),
           ];
           return { report: withRemarks(withNestedChanges(report), 'notChecked', leftOut), system };
         }),

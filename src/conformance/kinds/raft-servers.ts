@@ -11,13 +11,15 @@ import type {
   SearchedKind,
   WalkedKind,
 } from '../programs/kind.ts';
+import { warnOfNoRestart } from '../programs/no-restart.ts';
 import { type ScopePart, withRemarks } from '../programs/plan/scope.ts';
+import type { Skipped } from '../programs/skipped.ts';
 import { withWalkWarnings } from '../programs/walks.ts';
-import { createRaftPart } from '../raft/part.ts';
+import { walkWithinBounds } from '../raft/bounded-walks.ts';
+import { createRaftPart } from '../raft/check.ts';
 import type { ServerPrograms } from '../raft/programs.ts';
 import { RAFT_PROPERTIES } from '../raft/property-names.ts';
 import { listCapabilityWarnings, toObservedProgram } from '../raft/recorded-responses.ts';
-import { RECOVERS } from '../raft/recovery.ts';
 import { replayRaftServers } from '../raft/replay.ts';
 import { listRestartWarnings } from '../raft/restarts.ts';
 import { planRaftSample } from '../raft/sample.ts';
@@ -31,9 +33,10 @@ import {
   type ServerScenario,
   WALK_SCENARIO,
 } from '../raft/scenarios.ts';
-import { canTestRecovery, walkProcesses } from '../raft/walks.ts';
+import { canTestRecovery, listShownFindings, walkServers } from '../raft/walks.ts';
 import { FRESH_READS } from '../servers/reads.ts';
-import { scaleWalks } from '../servers/sample.ts';
+import { chooseStallPolicy, RECOVERS } from '../servers/recovery.ts';
+import { scaleWalks, UNSEEN_SERVICE } from '../servers/sample.ts';
 import type { WalkedPrograms } from '../servers/walks.ts';
 
 export {
@@ -42,7 +45,7 @@ export {
   QUICK_SCENARIOS,
   type WalkPlan,
 } from '../raft/scenarios.ts';
-export { traceServers as traceRaftServers } from '../servers/trace.ts';
+export { traceServers } from '../servers/trace.ts';
 
 /**
  * The responses of a stateful program must depend only on the state that the program reports. To test this,
@@ -73,7 +76,7 @@ export interface OwnWrapper
   ) => R;
 }
 
-type Programs = Omit<WalkedPrograms, 'callOptions'>;
+type Programs = Omit<WalkedPrograms, 'callOptions' | 'skipped' | 'onStall'>;
 
 export interface RaftServers
   extends Programs,
@@ -97,8 +100,12 @@ export function sampleRaftServers(programs: Programs): SampledKind {
   return {
     method: 'sample',
     properties: RAFT_PROPERTIES,
-    plan: ({ options, callOptions, skippedLemmas }) =>
-      planRaftSample({ ...programs, callOptions, skippedLemmas, checkOptions: {} }, options),
+    skipsRequirements: true,
+    plan: ({ options, callOptions, skipped, policy }) =>
+      planRaftSample(
+        { ...programs, callOptions, skipped, onStall: chooseStallPolicy(policy), checkOptions: {} },
+        options,
+      ),
     replay: replayWith(programs),
   };
 }
@@ -118,14 +125,16 @@ export function searchRaftServers(subject: RaftServers): SearchedKind {
   return {
     method: 'search',
     properties: listProperties(walks.map(({ scenario }) => withOwnOptions(subject, scenario))),
-    plan({ options, callOptions, skippedLemmas }) {
-      const complete = (scenario: ServerScenario) => withOwnOptions(subject, scenario, skippedLemmas);
+    skipsRequirements: true,
+    plan({ options, callOptions, skipped, policy }) {
+      const complete = (scenario: ServerScenario) => withOwnOptions(subject, scenario, skipped);
       const part = createRaftPart(scenarios.map(complete), {
         ...subject,
         callOptions,
         checkOptions: { ...options, maxAlternativePaths: MAX_REPEATED_CALLS },
         ...(!configuration && { maxFullStates: MAX_FULL_STATES }),
-        leftOut,
+        leftOut: review ? leftOut : [...leftOut, UNSEEN_SERVICE],
+        onStall: chooseStallPolicy(policy),
         walks: walks.map((plan) => ({ ...plan, scenario: complete(plan.scenario) })),
       });
       return {
@@ -153,28 +162,22 @@ export function walkRaftServers(subject: RaftServers, unboundedServers?: number)
   return {
     method: 'walks',
     properties: listProperties([withOwnOptions(subject, chosen)]),
-    plan: ({ options, callOptions, skippedLemmas }) => ({
+    skipsRequirements: true,
+    plan: ({ options, callOptions, skipped, policy }) => ({
       async walk() {
-        const scenario = withOwnOptions(subject, chosen, skippedLemmas);
-        const programs = { ...subject, callOptions, checkOptions: {} };
-        const first =
-          hasSlowStalls && (await walkProcesses({ ...scenario, skipsRecovery: true }, programs, options));
-        const {
-          report: walked,
-          system,
-          roles,
-        } = first && first.report.stopped.length > 0
-          ? first
-          : await walkProcesses(scenario, programs, options);
-        const observed = roles.map(toObservedProgram);
+        const scenario = withOwnOptions(subject, chosen, skipped);
+        const programs = { ...subject, callOptions, onStall: chooseStallPolicy(policy), checkOptions: {} };
+        const walk = scenario.isUnbounded ? walkServers : walkWithinBounds;
+        const first = hasSlowStalls && (await walk({ ...scenario, skipsRecovery: true }, programs, options));
+        const isEnded = first && first.report.stopped.length > 0;
+        const { report: walked, system, roles } = isEnded ? first : await walk(scenario, programs, options);
+        const observed = roles.map((role) => ('transitions' in role ? role : toObservedProgram(role)));
         const report = withWalkWarnings(walked, [
+          ...warnOfNoRestart(system.crashes?.budget ? roles : []),
           ...listCapabilityWarnings(observed),
           ...listRestartWarnings(observed),
         ]);
-        // Shortening a run may cause findings that the reported run does not have.
-        const findings = roles
-          .flatMap((role) => role.findings)
-          .filter(({ text }) => text === report.counterexample?.facts);
+        const findings = roles.flatMap((role) => listShownFindings(role, report.counterexample));
         return { report: review?.(report, findings) ?? report, system };
       },
     }),
@@ -189,8 +192,8 @@ const createOwnScenario = (configuration: RaftConfiguration): ServerScenario =>
 const withOwnOptions = (
   { capabilities, wrapperGap }: RaftServers,
   scenario: ServerScenario,
-  skippedLemmas?: readonly string[],
-): ServerScenario => ({ ...scenario, ...capabilities, ...withoutUndefined({ skippedLemmas, wrapperGap }) });
+  skipped?: Skipped,
+): ServerScenario => ({ ...scenario, ...capabilities, ...withoutUndefined({ skipped, wrapperGap }) });
 
 /** If every program is assigned to a single server (`s1=COMMAND`), none is left for the servers of a larger cluster. */
 const hasProgramsFor = ({ commands }: RaftServers, { configuration }: ServerScenario): boolean =>

@@ -2,15 +2,16 @@
 
 import { z } from 'zod';
 import type { SimulationOptions, SimulationReport, Warning } from '../../../model-check/internal.ts';
-import { sumOf } from '../../support/collections.ts';
 import { InputError } from '../../support/input-error.ts';
 import { formatCount, formatList } from '../../support/words.ts';
 import type { SamplePlan } from '../programs/kind.ts';
 import type { SampleResult } from '../programs/plan/report.ts';
-import { withRemarks } from '../programs/plan/scope.ts';
+import { notChecked, withRemarks } from '../programs/plan/scope.ts';
+import { describeSkipped } from '../programs/skipped.ts';
 import { WELL_BEHAVED } from '../programs/well-behaved.ts';
 import { ANSWERS_READ, FRESH_READS } from '../servers/reads.ts';
-import { describeWalks, listSampleStages, type SampledClusters, type SamplePart } from '../servers/sample.ts';
+import { RECOVERS } from '../servers/recovery.ts';
+import { describeWalks, listSampleStages, type SampledClusters, UNSEEN_SERVICE } from '../servers/sample.ts';
 import { isLemma, LEMMAS } from './lemmas.ts';
 import {
   DECIDES,
@@ -21,21 +22,18 @@ import {
   nameLengthGoal,
   SAFETY_PROPERTIES,
 } from './properties.ts';
-import { RECOVERS } from './recovery.ts';
-import { SEARCHED_SERVERS, searchLogServers } from './search.ts';
-import { OPENING_WALKS } from './styles.ts';
 import { type LogServerPrograms, walkCluster } from './walks.ts';
 
 const PARTS = [
-  { servers: 3, walks: 1400 },
+  { servers: 3, walks: 1950 },
   { servers: 4, walks: 80 },
   { servers: 5, walks: 720 },
 ];
-/** A function is about ten times as fast as a process. These walks take about 3,000,000 steps. */
+/** A function is several times as fast as a process. */
 const FUNCTION_PARTS = [
-  { servers: 3, walks: 11_000 },
-  { servers: 4, walks: 1000 },
-  { servers: 5, walks: 4000 },
+  { servers: 3, walks: 12_400 },
+  { servers: 4, walks: 600 },
+  { servers: 5, walks: 2000 },
 ];
 /** The length of the longest swarm walks. */
 const MAX_STEPS = 2000;
@@ -53,61 +51,53 @@ export const NoCrashes = z.literal(0, { error: 'expected 0, since the walks choo
 
 export const LOG_SERVER_PROPERTIES = [WELL_BEHAVED, ...SAFETY_PROPERTIES, FRESH_READS, ...LEMMAS, RECOVERS];
 
-/** Plans the walks and searches, or only those with the given number of servers. */
+/** Plans the walks, or only those with the given number of servers. */
 export function planLogSample(
   programs: LogServerPrograms,
   options: SimulationOptions,
   size?: number,
 ): SamplePlan {
   const isFunction = programs.callOptions.createServer !== undefined;
-  let canSearch = false;
   const kind: SampledClusters = {
     parts: (isFunction ? FUNCTION_PARTS : PARTS).filter(({ servers }) => servers === (size ?? servers)),
-    async walk(servers, walkOptions) {
+    async walk(servers, walkOptions, totals) {
       // In a small cluster, a single response completes a majority, so a restart may have no count to lose.
       const testsRestart = servers === kind.parts.at(-1)?.servers;
-      const result = await walkCluster(servers, programs, walkOptions, {}, testsRestart);
-      const { report: sample, system, roles } = result;
-      canSearch ||=
-        !isFunction && servers === SEARCHED_SERVERS && roles.every(({ reportsState }) => reportsState);
+      const result = await walkCluster(
+        servers,
+        programs,
+        walkOptions,
+        { goal: DECIDES.name, totals },
+        testsRestart,
+      );
+      const { report: sample, system, roles, stopped } = result;
       const hasReads = roles.some(({ hello }) => hello.reads);
       return {
         sample,
         system,
+        stopped,
         conditions: sample.covers,
         crashable: programs.crashes === 0 ? [] : roles,
         scope: [
           describeWalks(result),
-          ...(programs.skippedLemmas ?? []).map((name) => ({ kind: 'skipped-lemma' as const, name })),
+          ...describeSkipped(programs.skipped).map(notChecked),
           {
             kind: 'remark',
             heading: 'notChecked',
             text: `${hasReads ? '' : 'reads and '}changes of membership`,
           },
           { kind: 'remark', heading: 'notChecked', text: 'commands at a server that reports leads: false' },
+          UNSEEN_SERVICE,
         ],
         warnings: (sample.namedWarnings ?? []) as Warning[],
       };
     },
-    listLaterStages: (searchOptions, scale) => [
-      {
-        name: 'searches',
-        run: async () =>
-          canSearch ? await searchLogServers(programs, searchOptions, scaleSearches(kind.parts, scale)) : {},
-      },
-    ],
   };
   return {
     stages: listSampleStages(kind, { steps: MAX_STEPS, ...options }),
     goal: DECIDES.name,
     summarize: (result) => summarizeGoals(summarizeLemmas(result, options.properties)),
   };
-}
-
-/** The searches keep their whole limits for as long as a sample has room for the opening walks. */
-function scaleSearches(parts: readonly SamplePart[], scale: number): number {
-  const walks = scale * sumOf(parts, (part) => part.walks);
-  return Math.max(scale, Math.min(1, walks / sumOf(parts, ({ servers }) => OPENING_WALKS[servers]!)));
 }
 
 const countWalks = ({ reached }: SimulationReport, goal: string): number =>
@@ -121,12 +111,13 @@ const countWalks = ({ reached }: SimulationReport, goal: string): number =>
 function summarizeLemmas({ report, system }: SampleResult, selected: readonly string[] = []): SampleResult {
   const lemmas = report.properties.map(({ name }) => name).filter(isLemma);
   if (lemmas.length === 0) return { report, system };
+  const isViolated = report.verdict === 'violated';
   if (countWalks(report, HAS_VOTES.name) > 0 || isLemma(report.counterexample?.property ?? '')) {
-    const checked = report.counterexample ? [] : [`the walks check the votes against ${formatList(lemmas)}`];
+    const checked = isViolated ? [] : [`the walks check the votes against ${formatList(lemmas)}`];
     return { system, report: withRemarks(report, 'sampled', checked) };
   }
   const withoutLemmas = { ...report, properties: report.properties.filter(({ name }) => !isLemma(name)) };
-  if (report.counterexample || report.walked === 0) return { system, report: withoutLemmas };
+  if (isViolated || report.walked === 0) return { system, report: withoutLemmas };
   if (selected.some(isLemma) && report.stopped.length === 0)
     throw new InputError(`the lemma ${lemmas[0]} cannot be checked, because not every server reports votes`);
   return { system, report: withRemarks(withoutLemmas, 'notChecked', [NO_VOTES]) };

@@ -1,5 +1,5 @@
 /** Takes phase 1 of the ballots of a race, and stops before the proposals are delivered. */
-import { Group, type Send } from './group.ts';
+import { LogGroup, type Send } from './group.ts';
 import { MAX_HOPS, type Nemesis, ROUND_TRIP_HOPS, type Sends } from './nemesis.ts';
 import { shapeOf } from './traits.ts';
 
@@ -65,7 +65,7 @@ export class Elections {
     }
     if (leads() === false && !this.hasElection(candidate) && !nemesis.isOver) {
       run.undelivered.clear();
-      const winner = await new Group(run, group).elect(candidate);
+      const winner = await new LogGroup(run, group).elect(candidate);
       return [winner, await nemesis.submit(winner)];
     }
     return [candidate, [...sends, ...(await nemesis.submit(candidate))]];

@@ -2,8 +2,8 @@
  * Walks that stage no race. In each turn, one server tries to lead and to decide commands, while directed links pause
  * and resume. A turn may end at any message, so that elections and proposals overlap.
  */
-import { Group, listServers, majorityOf } from './group.ts';
-import { drawRates, type Nemesis, type Sends } from './nemesis.ts';
+import { LogGroup, listServers, majorityOf } from './group.ts';
+import { drawChoices, type Nemesis, type Sends } from './nemesis.ts';
 
 /** The possible probabilities of each choice. A walk draws one from each list. */
 const RATES = {
@@ -55,7 +55,7 @@ export class GeneralFaults {
 
   constructor(nemesis: Nemesis) {
     this.nemesis = nemesis;
-    this.happens = drawRates(nemesis.random, RATES);
+    this.happens = drawChoices(nemesis.random, RATES);
     this.servers = nemesis.random.shuffle(listServers(nemesis.run));
   }
 
@@ -98,7 +98,7 @@ export class GeneralFaults {
         // Voters that count ticks may refuse or ignore every candidate until their own time has passed.
         const countsTicks = !run.stateOf(server).timers.includes('election');
         if (countsTicks && !isEnded() && (hasResponse || random.nextChance(OTHERS_TICK_CHANCE)))
-          server = await new Group(run, side).elect(server);
+          server = await new LogGroup(run, side).elect(server);
         if (run.stateOf(server).leads) continue;
         if (!hasResponse) return;
       } else if (isEnded() || !happens(isCandidate ? 'goesOnAfterElection' : 'goesOnAfterCommand')) return;

@@ -24,8 +24,8 @@ interface Slot {
 
 function countVotes(servers: readonly string[], views: readonly ServerView[], slot: number): Slot {
   const tallies: Tally[] = [];
-  for (const [index, { votes }] of views.entries())
-    for (const { ballot, value } of votes?.[slot] ?? []) {
+  for (let index = 0; index < views.length; index++)
+    for (const { ballot, value } of views[index]!.votes?.[slot] ?? []) {
       const same = tallies.find(
         (each) => compareBallots(each.ballot, ballot) === 0 && isSameJson(each.value, value),
       );

@@ -1,7 +1,6 @@
 /** A run of Multi-Paxos servers: their events, and the properties of their decisions, votes and reads. */
 import type { Envelope } from '../../../model-check/internal.ts';
-import { type LiveCluster, LiveRun, type LiveStep } from '../servers/live-run.ts';
-import { ANSWERS_READ, createRead, describeUnknownRead, FRESH_READS } from '../servers/reads.ts';
+import { type AnswerCheck, type LiveCluster, LiveRun, type LiveStep } from '../servers/live-run.ts';
 import { majorityOf } from './group.ts';
 import type { LogServer } from './log-server.ts';
 import { GOALS, HAS_VOTES, type SafetyProperty } from './properties.ts';
@@ -13,15 +12,12 @@ type Step = LiveStep<ObservedServer, Envelope, ServerEvent>;
 
 export interface LogCluster extends LiveCluster<LogServer> {
   readonly properties: readonly SafetyProperty[];
-  /** Present if the answers to reads are checked. It is the slot at which the log begins. */
-  readonly firstSlot?: number | undefined;
+  /** The slot at which the log begins. */
+  readonly firstSlot: number;
 }
 
 export class LogRun extends LiveRun<ObservedServer, Envelope, ServerEvent> {
   private readonly cluster: LogCluster;
-  /** For each read, the servers at the time of its request. */
-  private readonly serversByRead = new Map<string, readonly ObservedServer[]>();
-  private readonly readCounts = new Map<string, number>();
   private reportsVotes = false;
 
   constructor(cluster: LogCluster) {
@@ -30,10 +26,7 @@ export class LogRun extends LiveRun<ObservedServer, Envelope, ServerEvent> {
   }
 
   protected listEvents(actor: string): ServerEvent[] {
-    const events = listEvents(this.names.indexOf(actor), this.stateOf(actor));
-    if (this.cluster.servers.get(actor)!.hello.reads)
-      events.push(createRead(actor, this.readCounts.get(actor) ?? 0));
-    return events;
+    return listEvents(this.names.indexOf(actor), this.stateOf(actor));
   }
 
   /** A server without a disk can recover only from a majority that has kept its state. */
@@ -43,12 +36,18 @@ export class LogRun extends LiveRun<ObservedServer, Envelope, ServerEvent> {
     return intact >= majorityOf(this) && super.mayCrash(actor);
   }
 
-  protected describe({ actor, event, before, after }: Step, rule: string): string {
-    return describeServerStep({ actor, event, rule, before: { state: before }, after: { state: after } });
+  protected describe(step: Step) {
+    return { changed: [], text: describeServerStep(step) };
+  }
+
+  protected expectAnswer({ actor, before }: Step): AnswerCheck<ObservedServer, Envelope, ServerEvent> {
+    const atRequest = this.listStates().with(this.names.indexOf(actor), before);
+    return (_, slot) =>
+      checkAnswer(slot ?? -1, this.cluster.firstSlot, this.names, atRequest, this.listStates());
   }
 
   protected createUnjudged(): LogRun {
-    return new LogRun({ ...this.cluster, properties: [], firstSlot: undefined });
+    return new LogRun({ ...this.cluster, properties: [], checksReads: false });
   }
 
   protected judge(step?: Step): void {
@@ -56,15 +55,10 @@ export class LogRun extends LiveRun<ObservedServer, Envelope, ServerEvent> {
       this.judgeSlots(undefined);
       return;
     }
-    const { actor, event, before, after } = step;
-    if (event.type === 'read') {
-      this.readCounts.set(actor, (this.readCounts.get(actor) ?? 0) + 1);
-      this.serversByRead.set(event.id, this.listStates().with(this.names.indexOf(actor), before));
-    }
+    const { actor, before, after } = step;
     const hasNews =
       after.decided !== before.decided || after.revised !== before.revised || after.votes !== before.votes;
     if (hasNews || after.recovering) this.judgeSlots(this.cluster.servers.get(actor)!.changedSlots);
-    if (after.answers) this.judgeAnswers(step);
   }
 
   private listStates(): ObservedServer[] {
@@ -85,22 +79,6 @@ export class LogRun extends LiveRun<ObservedServer, Envelope, ServerEvent> {
       if (kind === 'lemma' && !this.reportsVotes) continue;
       const facts = check(this.names, states, slots);
       if (facts !== undefined) this.violated.push({ name, kind, statement, facts });
-    }
-  }
-
-  private judgeAnswers({ actor, event, after }: Step): void {
-    const { firstSlot } = this.cluster;
-    if (firstSlot === undefined) return;
-    for (const [id, slot] of after.answers ?? []) {
-      const atRequest = this.serversByRead.get(id);
-      if (!atRequest) {
-        this.fail(actor, event, describeUnknownRead(id));
-        return;
-      }
-      this.reachedGoals.add(ANSWERS_READ);
-      const problem = checkAnswer(slot ?? -1, firstSlot, this.names, atRequest, this.listStates());
-      if (problem)
-        this.violated.push({ ...FRESH_READS, facts: `${actor} answers the read ${id} ${problem}` });
     }
   }
 

@@ -1,58 +1,45 @@
 import { z } from 'zod';
-import type { AnyMessage } from '../programs/local-state.ts';
 import type { Call, SentMessage } from '../programs/protocol.ts';
-import { type JsonLine, validateLine } from '../programs/protocol-client.ts';
-import type { ProgramOptions } from '../programs/role.ts';
-import { type AnyServerEvent, LiveServer } from '../servers/live-server.ts';
-import { ADAPTED_PROTOCOL, Hello, type ObservedServer, observe, Response, UNSTARTED } from './protocol.ts';
+import { type JsonLine, validateInPlace, validateLine } from '../programs/protocol-client.ts';
+import { type AnyServerEvent, LiveServer, NO_OUTPUT, type Output } from '../servers/live-server.ts';
+import { Hello, type ObservedServer, observe, Response, UNSTARTED } from './protocol.ts';
 
 const CompiledResponse = z.compile(Response);
 
 /** A running Multi-Paxos server. */
 export class LogServer extends LiveServer<ObservedServer> {
+  override readonly guide = 'multi-paxos-server.md';
   observed = UNSTARTED;
-  /** Whether the server reports its state when it starts, as a search needs. */
-  reportsState = false;
   /** The slots in which the latest response has a new decision or a new vote. */
   changedSlots: number[] = [];
   private latestLine: JsonLine | undefined;
 
-  constructor(id: string, servers: readonly string[], options: ProgramOptions) {
-    super(id, servers, { ...options, adaptedProtocol: ADAPTED_PROTOCOL });
-  }
-
-  override async start(): Promise<void> {
-    await super.start();
-    this.reportsState = (this.reported ?? null) !== null;
-  }
-
-  override take(event: AnyServerEvent): Promise<readonly AnyMessage[]> {
+  override take(event: AnyServerEvent): Output | Promise<Output> {
     return event.type === 'start' ? this.sendUnsent() : super.take(event);
   }
 
-  protected checkHello(line: JsonLine): void {
+  protected override checkHello(line: JsonLine): void {
     validateLine(Hello, line, /* callIndex */ 0);
   }
 
-  protected absorb(call: Call, line: JsonLine): readonly AnyMessage[] {
-    validateLine(CompiledResponse, line, /* callIndex */ 0);
+  protected absorb(call: Call, line: JsonLine): Output {
+    const response = validateInPlace(CompiledResponse, line, /* callIndex */ 0);
     this.latestLine = line;
-    // The validated copy would lack keys that are named `__proto__`.
-    const response = line.value as Response;
     const before = call.type === 'step' || call.type === 'restart' ? this.observed : UNSTARTED;
     this.observed = observe(before, call.type === 'step' ? call.event : undefined, response);
     this.changedSlots = listChangedSlots(before, this.observed, response);
-    if (call.type !== 'step') return [];
+    if (call.type !== 'step') return NO_OUTPUT;
     const send = before.unsent.length > 0 ? before.unsent.concat(response.send ?? []) : (response.send ?? []);
-    return this.client.normalize(send as SentMessage[], { call, self: this.self }, line);
+    const sent = this.client.normalize(send as SentMessage[], { call, self: this.self }, line);
+    return { sent, answers: response.reads ?? [] };
   }
 
-  private async sendUnsent(): Promise<readonly AnyMessage[]> {
-    const { answers: _, unsent, ...rest } = this.observed;
+  private sendUnsent(): Output {
+    const { unsent, ...rest } = this.observed;
     this.observed = { ...rest, unsent: [] };
     this.changedSlots = [];
     const start = { call: { type: 'restart' } as const, self: this.self };
-    return this.client.normalize(unsent as SentMessage[], start, this.latestLine!);
+    return { sent: this.client.normalize(unsent as SentMessage[], start, this.latestLine!), answers: [] };
   }
 }
 

@@ -3,6 +3,7 @@
  * need no timer of a particular name, so that batches and ticks meet the same situations as named timers.
  */
 import type { RandomStream } from '../../../model-check/internal.ts';
+import { drawRates } from '../servers/rates.ts';
 import { countDecisions, listServers, type Send, type ServerRun, sortByLastReceipt } from './group.ts';
 import { drawGuesses, type Guesses } from './guesses.ts';
 import type { ServerEvent } from './protocol.ts';
@@ -42,14 +43,12 @@ export const ROUND_TRIP_HOPS = 2;
 export const MAX_HOPS = 8;
 
 /** Draws the probabilities of a walk, and returns a function that makes a choice. */
-export function drawRates<Name extends string>(
+export function drawChoices<Name extends string>(
   random: RandomStream,
   table: Readonly<Record<Name, readonly number[]>>,
 ): (name: Name) => boolean {
-  const rates = new Map(
-    Object.entries<readonly number[]>(table).map(([name, all]) => [name, random.pick(all)]),
-  );
-  return (name) => random.nextChance(rates.get(name) as number);
+  const rates = drawRates(random, table);
+  return (name) => random.nextChance(rates[name]);
 }
 
 export class Nemesis {
@@ -68,7 +67,7 @@ export class Nemesis {
     this.random = random;
     this.maxSteps = maxSteps;
     this.traits = traits;
-    this.happens = drawRates(random, RATES);
+    this.happens = drawChoices(random, RATES);
     this.readChance = traits.hasReads ? random.pick(READ_CHANCES)! : 0;
   }
 

@@ -1,75 +1,44 @@
-/** The system in which external Multi-Paxos servers get commands, timers and crashes. */
-import type { Break, Envelope, LocalStep, System } from '../../../model-check/internal.ts';
+/** The events of Multi-Paxos servers, and how a report describes their system and their steps. */
+import type { Envelope } from '../../../model-check/internal.ts';
 import { toTruncatedJson } from '../../support/brief.ts';
 import { previewValue } from '../../support/input-error.ts';
-import { isBreak, type OpaqueSystem } from '../programs/local-state.ts';
+import type { OpaqueSystem } from '../programs/local-state.ts';
 import type { StartedProgram } from '../programs/no-restart.ts';
 import { createLossyLinks } from '../raft/links.ts';
-import { DECIDES, nameCommand, SAFETY_PROPERTIES, type ServerView } from './properties.ts';
+import type { LiveStep } from '../servers/live-run.ts';
+import { nameCommand } from './properties.ts';
 import type { ObservedServer, ServerEvent } from './protocol.ts';
 
-type ServerStep = Pick<LocalStep<ObservedServer, Envelope, ServerEvent>, 'actor' | 'event' | 'rule'> &
-  Readonly<Record<'before' | 'after', { readonly state: ObservedServer }>>;
+type ServerStep = LiveStep<ObservedServer, Envelope, ServerEvent>;
 
 const MAX_CRASHES = 99;
 const MAX_MESSAGE_CHARS = 300;
 
-/** Returns the system without its transitions, which a search or a live run gets from the programs. */
+/** Returns the system of a report, without its properties. Only a `LogRun` takes steps. */
 export function createServerSystem(
   servers: readonly string[],
   programs: readonly StartedProgram[],
   crashes = MAX_CRASHES,
-  onlyTimers: readonly string[] = [],
 ): OpaqueSystem {
   const isOrdered = programs.some(({ hello }) => hello.orderedLinks);
   const budget = programs.some(({ hello }) => hello.restart) ? crashes : 0;
-  const decisions = {
-    name: 'decisions',
-    of: servers,
-    view: ({
-      state: { decided, revised, commandCount },
-    }: {
-      readonly state: ObservedServer;
-    }): ServerView => ({
-      decided,
-      commandCount,
-      ...(revised && { revised }),
-    }),
-    combine: (views: readonly unknown[]) => views,
-  };
-  const system: System<ObservedServer, Envelope, ServerEvent> = {
+  return {
     name: 'multi-paxos',
     covers: [
       isOrdered ? 'ordered links that break at any time' : 'reordered, delayed, duplicated and lost messages',
       `commands and timers at any time, and ${budget > 0 ? `up to ${budget} crashes in a walk` : 'no crashes'}`,
       `the servers are ${[...new Set(programs.map(({ options }) => options.command))].join(' and ')}`,
     ],
-    actors: servers.map((name, index) => ({
+    actors: servers.map((name) => ({
       name,
       role: 'server',
-      initial: {} as ObservedServer,
+      initial: {},
       transition: (state) => ({ rule: null, state, send: [] }),
-      internal: (state) =>
-        listEvents(index, state).filter(
-          (event) => event.type !== 'timer' || onlyTimers.length === 0 || onlyTimers.includes(event.name),
-        ),
     })),
     crashes: { budget },
     ...(isOrdered && { links: createLossyLinks(servers) }),
-    properties: SAFETY_PROPERTIES.map(({ check, ...property }) => ({
-      ...property,
-      clauses: [{ facts: [decisions], check: (views: readonly ServerView[]) => check(servers, views) }],
-    })),
-    coverageGoals: [
-      {
-        name: DECIDES.name,
-        statement: DECIDES.statement,
-        step: ({ after }) => DECIDES.isReached(after.state),
-      },
-    ],
-    describe: describeServerStep,
+    properties: [],
   };
-  return system as unknown as OpaqueSystem;
 }
 
 export const describeServerStep = (step: ServerStep): string =>
@@ -85,10 +54,7 @@ export function listEvents(
   return events;
 }
 
-function describeEvent(step: ServerStep): string {
-  const { actor, event } = step;
-  if (isBreak(step))
-    return `the connection from ${actor} to ${(event as unknown as Break).to} loses a message`;
+function describeEvent({ actor, event }: ServerStep): string {
   switch (event.type) {
     case 'crash':
       return `${actor} crashes, and restarts`;
@@ -108,7 +74,7 @@ function describeEvent(step: ServerStep): string {
   }
 }
 
-function listEffects({ before: { state: before }, after: { state: after } }: ServerStep): string[] {
+function listEffects({ before, after, answers }: ServerStep): string[] {
   const decisions = Object.entries(after.decided)
     .filter(([slot]) => !(slot in before.decided))
     .map(([slot, value]) => `${previewValue(value)} in slot ${slot}`);
@@ -123,6 +89,6 @@ function listEffects({ before: { state: before }, after: { state: after } }: Ser
     ...(!before.leads === !after.leads ? [] : [after.leads ? 'now leads' : 'no longer leads']),
     ...(votes.length > 0 ? [`votes for ${votes.join(', ')}`] : []),
     ...(decisions.length > 0 ? [`decides ${decisions.join(', ')}`] : []),
-    ...(after.answers ?? []).map(([id, slot]) => `answers the read ${previewValue(id)} at slot ${slot}`),
+    ...answers.map(([id, slot]) => `answers the read ${previewValue(id)} at slot ${slot}`),
   ];
 }

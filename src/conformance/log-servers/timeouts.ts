@@ -4,7 +4,7 @@
  */
 import type { Envelope, Move } from '../../../model-check/internal.ts';
 import { sumOf } from '../../support/collections.ts';
-import { countDecisions, Group, listServers } from './group.ts';
+import { countDecisions, LogGroup, listServers } from './group.ts';
 import type { LogRun } from './log-run.ts';
 import type { ServerEvent } from './protocol.ts';
 
@@ -42,7 +42,7 @@ export function listTimedOut(
  */
 export async function stopsElectionTimer(run: LogRun): Promise<boolean> {
   const servers = listServers(run);
-  const group = new Group(run, servers);
+  const group = new LogGroup(run, servers);
   const leader = servers[0]!;
   for (const server of servers) await group.act(server, 'start');
   await group.act(leader, 'election');
@@ -72,7 +72,7 @@ export async function probeSilentFollowers(
   const probes = run.sends.filter(({ to, sentBy }) => members.includes(to) && leadingMoves.has(sentBy));
   const countAllDecisions = () => sumOf(members, (server) => countDecisions(run, server));
   const before = countAllDecisions();
-  const group = new Group(run, members);
+  const group = new LogGroup(run, members);
   for (const probe of probes) if (await run.deliver(probe)) await group.exchange();
   // A leader may count its votes only when a timer fires.
   if (probes.length > 0) for (const server of members) await group.act(server, 'timer');

@@ -1,10 +1,10 @@
 /** Learns how a server works from a few runs without faults, before the walks begin. */
 
 import { memoize } from '../../support/collections.ts';
-import { countDecisions, Group, listServers, majorityOf, type Send, type ServerRun } from './group.ts';
+import { FAULT_TIMER } from '../servers/group.ts';
+import { countDecisions, LogGroup, listServers, majorityOf, type Send, type ServerRun } from './group.ts';
 import type { LogRun } from './log-run.ts';
 import { listSlots } from './properties.ts';
-import { FAULT_TIMER } from './protocol.ts';
 import { stopsElectionTimer } from './timeouts.ts';
 
 export interface Traits {
@@ -88,7 +88,7 @@ async function proposeAlone(run: LogRun, proposer: string, promptTimers: readonl
   for (const peer of peers) await run.take(peer, { type: 'start' });
   run.undelivered.clear();
   const isDone = () => countDecisions(run, proposer) > 0 || run.length > MAX_STEPS.inOneRun;
-  const group = new Group(run, [proposer, ...peers.slice(0, majorityOf(run) - 1)]);
+  const group = new LogGroup(run, [proposer, ...peers.slice(0, majorityOf(run) - 1)]);
   for (let round = 0; round < MAX_ROUNDS; round++) {
     for (const type of ['start', 'election', 'command', 'timer'] as const) {
       if (isDone()) return run;

@@ -40,7 +40,7 @@ export function mergeReports(
     const { report, missingRules } = result;
     return { role: name, verdict: report.verdict, ...(missingRules && { missingRules }) };
   });
-  const common = { roles: lines, seconds: limits.elapsedSeconds(), ...mergeLocks(all) };
+  const common = { roles: lines, seconds: limits.elapsedSeconds() };
   if (violated) return { system: violated.system, report: { ...violated.report, ...common } };
 
   // A selected property may judge only some of the roles.
@@ -90,14 +90,6 @@ function addFigures(results: readonly RoleResult[]) {
     questions: total('questions'),
     diameter: Math.max(...results.map(({ report }) => report.diameter)),
   };
-}
-
-function mergeLocks(results: readonly CheckResult[]): Pick<Report, 'lock'> {
-  const locks = results.flatMap(({ report }) => report.lock ?? []);
-  if (locks.length === 0) return {};
-  const unchanged = results.every(({ report }) => report.lock?.unchanged);
-  const stale = locks.find(({ reason }) => reason !== undefined);
-  return { lock: { ...stale, unchanged, changed: locks.flatMap(({ changed }) => changed) } };
 }
 
 /** A property gets its worst verdict among the roles to which it applies. */

@@ -2,6 +2,7 @@
  * Builds the calls that make an external program take a transition. A stateless program needs one call. A
  * stateful program must first be reset, and then be given the path to the state again.
  */
+import { restoreOwnSender } from './forwarding.ts';
 import {
   type ExternalResponse,
   type Input,
@@ -62,7 +63,7 @@ export function buildTransitionCalls(
     const call: Call =
       input === 'restart'
         ? { type: 'restart', ...actorAndState }
-        : { type: 'step', ...actorAndState, event: input };
+        : { type: 'step', ...actorAndState, event: restoreOwnSender(input) };
     return [{ call, self, history: [], expected }];
   }
 
@@ -82,7 +83,7 @@ export function buildTransitionCalls(
 
 /** Returns a call without actor and state, since a stateful program remembers both. */
 function buildStatefulCall(input: Input): Call {
-  return input === 'restart' ? { type: 'restart' } : { type: 'step', event: input };
+  return input === 'restart' ? { type: 'restart' } : { type: 'step', event: restoreOwnSender(input) };
 }
 
 /** Groups transitions that have the same `path` object, and therefore start in the same local state. */

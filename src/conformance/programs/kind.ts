@@ -2,12 +2,11 @@
 import type { SimulationOptions, WarningPolicy } from '../../../model-check/internal.ts';
 import type { PlaceFormatter } from '../../support/input-error.ts';
 import type { CallOptions, ExternalCheckOptions } from './limits.ts';
-import type { LockablePart } from './lock/lock.ts';
-import type { LockStore } from './lock/reuse.ts';
 import type { SampleResult } from './plan/report.ts';
 import type { Extent } from './plan/scope.ts';
 import type { CheckResult, SearchPart, Stage } from './plan/stage.ts';
 import type { Replay, SavedViolation } from './replay.ts';
+import type { Skipped } from './skipped.ts';
 
 export interface ProgramProperty {
   readonly name: string;
@@ -20,6 +19,8 @@ interface Kind<Method, Options, Plan> {
   readonly method: Method;
   /** Every property that a user may select or skip. */
   readonly properties: readonly ProgramProperty[];
+  /** Whether a user may skip a requirement, and not only a lemma. */
+  readonly skipsRequirements?: true;
   plan(context: PlanContext<Options>): Plan;
   /** @param locate says where a field of the report is, for errors */
   replay(saved: SavedViolation, callOptions: CallOptions, locate: PlaceFormatter): Promise<Replay>;
@@ -28,13 +29,13 @@ interface Kind<Method, Options, Plan> {
 export interface PlanContext<Options> {
   readonly options: Options;
   readonly callOptions: CallOptions;
-  readonly skippedLemmas: readonly string[] | undefined;
+  readonly skipped: Skipped;
   readonly policy: WarningPolicy;
 }
 
 export interface SearchPlan {
-  /** The parts run in this order, up to the first violation or limit. A lock file has an entry for each part. */
-  readonly parts: Iterable<SearchPart | LockablePart>;
+  /** The parts run in this order, up to the first violation or limit. */
+  readonly parts: Iterable<SearchPart>;
   /** Makes one result of those of the parts that have run. By default, the result is that of the only part. */
   combine?(results: readonly CheckResult[]): CombinedResult | Promise<CombinedResult>;
 }
@@ -72,8 +73,7 @@ export type ProgramKind = SearchedKind | SampledKind | WalkedKind;
 export interface ProgramRequest<Options> extends WarningPolicy {
   readonly options: Options;
   readonly callOptions: CallOptions;
-  /** The lemmas as the user has typed them, and the name of that option for errors. */
+  /** The properties to skip as the user has typed them, and the name of that option for errors. */
   readonly skipLemmas?: { readonly names: readonly string[] | undefined; readonly place: string };
   readonly acceptSampled?: boolean | undefined;
-  readonly lock?: LockStore | undefined;
 }

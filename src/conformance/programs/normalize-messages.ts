@@ -1,5 +1,6 @@
-import { canonical, isSameJson, type Link } from '../../../model-check/internal.ts';
+import { canonical, type Link } from '../../../model-check/internal.ts';
 import { compareSlotProposals } from '../../../spec/multi-paxos/entry.ts';
+import { fieldOf } from './field-of.ts';
 import type { AnyMessage } from './local-state.ts';
 
 /**
@@ -9,21 +10,44 @@ import type { AnyMessage } from './local-state.ts';
  */
 export function normalizeMessages(messages: readonly AnyMessage[]): AnyMessage[] {
   if (messages.length < 2) return [...messages];
-  const groups: { readonly content: object; readonly to: string[] }[] = [];
-  for (const { to, ...content } of messages) {
+  const groups: { readonly message: AnyMessage; readonly to: string[] }[] = [];
+  for (const message of messages) {
     // Most steps send one message to several recipients, and then need no canonical text.
     const last = groups.at(-1);
-    if (last && isSameJson(last.content, content)) last.to.push(...to);
-    else groups.push({ content, to: [...to] });
+    if (last && hasSameContent(last.message, message)) last.to.push(...message.to);
+    else groups.push({ message, to: [...message.to] });
   }
-  const merge = ([first, ...others]: typeof groups) => {
-    const { content, to } = first!;
-    for (const other of others) to.push(...other.to);
-    return Object.assign(content, { to: [...new Set(to)].sort() }) as unknown as AnyMessage;
+  const merge = (same: typeof groups) => {
+    const { message, to } = same[0]!;
+    for (let index = 1; index < same.length; index++) to.push(...same[index]!.to);
+    return to.length === message.to.length
+      ? message
+      : ({ ...message, to: sortDistinctNames(to) } as AnyMessage);
   };
   if (groups.length === 1) return [merge(groups)];
-  const byContent = Map.groupBy(groups, ({ content }) => canonical(content));
+  const byContent = Map.groupBy(groups, ({ message }) => canonical({ ...message, to: undefined }));
   return [...byContent.keys()].sort().map((key) => merge(byContent.get(key)!));
+}
+
+/** Sorts names, and leaves out repeated ones. Programs usually list them in order, which is much faster to test. */
+export const sortDistinctNames = (names: readonly string[]): readonly string[] =>
+  names.every((name, index) => index === 0 || names[index - 1]! < name) ? names : [...new Set(names)].sort();
+
+/** Compares two messages, apart from their recipients. Nested objects must also have their keys in the same order. */
+export function hasSameContent(first: object, second: object): boolean {
+  let unmatched = 0;
+  for (const key in first) {
+    const field = fieldOf(first, key);
+    const other = fieldOf(second, key);
+    const isSame =
+      field === other ||
+      key === 'to' ||
+      (typeof field === 'object' && JSON.stringify(field) === JSON.stringify(other));
+    if (!isSame) return false;
+    unmatched += 1;
+  }
+  for (const _ in second) unmatched -= 1;
+  return unmatched === 0;
 }
 
 /**

@@ -1,4 +1,9 @@
-import { isSameJson } from '../../../model-check/internal.ts';
+import { hasSameContent } from './normalize-messages.ts';
+
+type Message = { readonly to?: unknown };
+
+const isSame = (first: Message, second: Message): boolean =>
+  hasSameContent(first, second) && String(first.to) === String(second.to);
 
 /** A server may retransmit a growing list, but does not keep adding copies of what the list already has. */
 const MAX_STEPS_WITH_COPIES = 6;
@@ -8,15 +13,16 @@ export const UNCLEARED_OUTBOX =
 
 /** Notices a wrapper that never clears its outbox. Each delivery then causes more messages than the one before. */
 export class OutboxWatch {
-  private previous: readonly unknown[] = [];
+  private previous: readonly Message[] = [];
   private stepsWithCopies = 0;
 
   /** Takes the messages of each response in turn, and returns whether they keep piling up. */
-  isPilingUp(send: readonly unknown[]): boolean {
+  isPilingUp(send: readonly Message[]): boolean {
     const { previous } = this;
     this.previous = send;
-    const isCopy = (message: unknown) => previous.some((old) => isSameJson(old, message));
-    if (send.length < previous.length || previous.some((old, index) => !isSameJson(old, send[index])))
+    if (previous.length === 0) return false;
+    const isCopy = (message: Message) => previous.some((old) => isSame(old, message));
+    if (send.length < previous.length || previous.some((old, index) => !isSame(old, send[index]!)))
       this.stepsWithCopies = 0;
     else if (send.slice(previous.length).some(isCopy)) this.stepsWithCopies += 1;
     return this.stepsWithCopies > MAX_STEPS_WITH_COPIES;

@@ -21,7 +21,7 @@ import {
   type SentMessage,
   usesBuiltInMessages,
 } from './protocol.ts';
-import { ANSWER_RECORD, type AnswerRecord, type ReadAnswers, SERVER_CAPABILITIES } from './server-state.ts';
+import { type ReadAnswers, SERVER_CAPABILITIES } from './server-state.ts';
 import { LOGGING_HINT, withQuotedStderr } from './stderr.ts';
 
 /** Follows the description of a line that begins like a response, but is not JSON. */
@@ -71,14 +71,15 @@ export interface ParsedResponse {
   /** The next state, if the program reports its state. */
   readonly state?: unknown;
   /** The replicated log, if the actor is a replica. */
-  readonly log?: Replicated;
+  readonly log?: Replicated | undefined;
   /** The messages to send, sorted, each with its sender and recipients filled in. */
   readonly send: readonly AnyMessage[];
+  /** The reads that a Raft server answers. */
+  readonly reads?: ReadAnswers | undefined;
 }
 
 interface ValidResponse extends Omit<ParsedResponse, 'send'> {
   readonly send?: SentMessage[];
-  readonly reads?: ReadAnswers;
 }
 
 /** A line of output, with its parsed JSON value and the standard error of its batch of calls. */
@@ -92,22 +93,14 @@ export class ResponseReader {
   protected readonly role: ExternalRoleName;
   private readonly allActorIds: readonly string[];
   private readonly links: readonly Link[];
-  /** Whether the transport has validated the responses, so that the role's own format does not apply. */
-  private readonly isAdapted: boolean;
   private readonly outbox = new OutboxWatch();
   private helloResponse: HelloResponse | undefined;
   private schemas: ReturnType<typeof createResponseSchemas> | undefined;
 
-  constructor(
-    role: ExternalRoleName,
-    allActorIds: readonly string[],
-    links: readonly Link[] = [],
-    isAdapted = false,
-  ) {
+  constructor(role: ExternalRoleName, allActorIds: readonly string[], links: readonly Link[] = []) {
     this.role = role;
     this.allActorIds = allActorIds;
     this.links = links;
-    this.isAdapted = isAdapted;
   }
 
   /** The program's response to `hello`. */
@@ -136,34 +129,21 @@ export class ResponseReader {
   parseResponse({ call, self }: ActorCall, line: JsonLine, callIndex = 0): ParsedResponse {
     this.schemas ??= this.createSchemas();
     // The schema `start` is for `init`, `reset` and `restart`, whose responses have no messages.
-    const response = validateLine(
-      call.type === 'step' ? this.schemas.step : this.schemas.start,
-      line,
-      callIndex,
-    );
+    const schema = call.type === 'step' ? this.schemas.step : this.schemas.start;
+    const response = (this.role === 'server' ? validateInPlace : validateLine)(schema, line, callIndex);
     const { state, log, send = [], reads } = response as ValidResponse;
-    const messages = this.normalize(send, { call, self }, line, callIndex);
-    for (const [id, index] of reads ?? []) {
-      const answer: AnswerRecord = {
-        type: ANSWER_RECORD,
-        from: self.id,
-        to: [],
-        id,
-        index: Math.max(index ?? 0, 0),
-      };
-      messages.push(answer as unknown as AnyMessage);
-    }
     return {
-      send: messages,
-      ...(state === undefined ? {} : { state }),
-      ...(log ? { log: sortDecisions(log) } : {}),
+      state,
+      log: log && sortDecisions(log),
+      send: this.normalize(send, { call, self }, line, callIndex),
+      reads,
     };
   }
 
   private createSchemas() {
-    const { start, step } = createResponseSchemas(this.isAdapted ? 'actor' : this.role, this.hello);
+    const { start, step } = createResponseSchemas(this.role, this.hello);
     // Nearly all responses are those of steps, and a compiled schema is several times as fast.
-    return { start, step: z.compile(step) };
+    return { start: this.role === 'server' ? z.compile(start) : start, step: z.compile(step) };
   }
 
   /**
@@ -179,6 +159,7 @@ export class ResponseReader {
   ): AnyMessage[] {
     if (this.role === 'server' && this.outbox.isPilingUp(send))
       throw new ProgramError('malformed', UNCLEARED_OUTBOX, callIndex);
+    if (send.length === 0) return [];
     const event = call.type === 'step' ? call.event : undefined;
     const received = event?.type === 'receive' ? event.message : undefined;
     try {
@@ -219,9 +200,8 @@ export class ProtocolClient extends ResponseReader {
     allActorIds: readonly string[],
     transport: LineTransport,
     links: readonly Link[] = [],
-    isAdapted = false,
   ) {
-    super(role, allActorIds, links, isAdapted);
+    super(role, allActorIds, links);
     this.transport = transport;
   }
 
@@ -347,6 +327,16 @@ const createMalformedError = (line: JsonLine, { message }: Error, callIndex: num
     ),
     callIndex,
   );
+
+/** Works like `validateLine` for a schema that changes no value, but returns the line's own value instead of a copy. */
+export function validateInPlace<S extends z.ZodType>(
+  schema: S,
+  line: JsonLine,
+  callIndex: number,
+): z.input<S> {
+  if (!z.validate(schema, line.value)) validateLine(schema, line, callIndex);
+  return line.value as z.input<S>;
+}
 
 export function validateLine<S extends z.ZodType>(schema: S, line: JsonLine, callIndex: number): z.infer<S> {
   const { success, data, error } = parseWithoutNulls(schema, line.value);

@@ -32,12 +32,6 @@ export interface ProgramOptions extends CallOptions {
   readonly command: string;
   /** The links of a design, on which the number and the order of a step's messages matter. */
   readonly links?: readonly Link[];
-  /** Present if the transport translates another protocol, which `page` describes, and makes up the states. */
-  readonly adaptedProtocol?: {
-    readonly page: string;
-    /** Returns an input as the program gets it. */
-    readonly translateInput: (input: Input) => Input;
-  };
 }
 
 /** Maps the name of each actor that a program plays to that program. */
@@ -114,7 +108,7 @@ export class ExternalRole {
     this.options = options;
     this.selves = new Map(selves.map((self) => [self.id, self]));
     this.transport = transport;
-    this.client = new ProtocolClient(name, allActorIds, transport, options.links, !!options.adaptedProtocol);
+    this.client = new ProtocolClient(name, allActorIds, transport, options.links);
   }
 
   /**
@@ -449,10 +443,8 @@ export class ExternalRole {
     path: readonly Input[],
     error: ProgramError,
   ): Finding {
-    const show = (shownInput: Input) =>
-      showRoleInput(this.name, this.options.adaptedProtocol?.translateInput(shownInput) ?? shownInput);
-    const inState =
-      'state' in state && !this.options.adaptedProtocol ? ` in state ${previewValue(state.state)}` : '';
+    const show = (shownInput: Input) => showRoleInput(this.name, shownInput);
+    const inState = 'state' in state ? ` in state ${previewValue(state.state)}` : '';
     // The first path of a walk is long, and need not be that of the shortened counterexample.
     const afterPath =
       path.length === 0 || this.client.hello.kind === 'stateless' || this.isWalked

@@ -1,7 +1,7 @@
 /** The state that an external Raft server reports. See docs/your-own-raft.md. */
 import { z } from 'zod';
 
-const Command = z.unknown().refine((value) => value !== undefined, { error: 'expected any JSON value' });
+const Command = z.unknown().nonoptional({ error: 'expected any JSON value' });
 
 const LogIndex = z
   .int()
@@ -38,17 +38,6 @@ export const ReadAnswers = z.array(
   }),
 );
 export type ReadAnswers = z.infer<typeof ReadAnswers>;
-
-export const ANSWER_RECORD = '#answer';
-
-/** The checker keeps the answer of a Raft server as a message without recipients, next to those of the same step. */
-export interface AnswerRecord {
-  readonly type: typeof ANSWER_RECORD;
-  readonly from: string;
-  readonly to: readonly [];
-  readonly id: string;
-  readonly index: number;
-}
 
 /** The optional capabilities that a server announces in its response to `hello`. */
 export const SERVER_CAPABILITIES = [

@@ -46,16 +46,15 @@ export function startProgram(role: Pick<ExternalRole, 'name' | 'options' | 'star
 
 /** Returns the input error for a `ProgramError` at startup, and any other error as it is. */
 export function explainFailedStart(
-  { name, options }: Pick<ExternalRole, 'name' | 'options'>,
+  { name, options, guide }: Pick<ExternalRole, 'name' | 'options'> & { readonly guide?: string },
   origin: string,
   error: unknown,
 ): unknown {
   if (!(error instanceof ProgramError)) return error;
-  const { command, createTransport, createServer, adaptedProtocol } = options;
+  const { command, createTransport, createServer } = options;
   if (createTransport || createServer)
     return new InputError(`${command}, when initialized, ${error.message}`, { cause: error.cause });
-  const page =
-    adaptedProtocol?.page ?? (name === 'server' ? 'your-own-raft.md' : 'your-own-implementation.md');
+  const page = guide ?? (name === 'server' ? 'your-own-raft.md' : 'your-own-implementation.md');
   const { failure, stderrLines } = splitQuotedStderr(error.message);
   const missing = findMissingFile(command, stderrLines);
   const advice = missing

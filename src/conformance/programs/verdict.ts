@@ -108,10 +108,7 @@ function findStopReason(
  * Returns the entry for one program in a report's list of external programs, `foreign`. `questions` counts
  * the distinct calls, and `lines` counts all lines sent to the program, including repetitions.
  */
-export function buildProgramReport(
-  role: ExternalRole,
-  repetition: RepetitionResult | undefined,
-): ProgramReport {
+function buildProgramReport(role: ExternalRole, repetition: RepetitionResult | undefined): ProgramReport {
   const { name, actors, options, kind, callCount, sentLineCount } = role;
   return {
     role: name,

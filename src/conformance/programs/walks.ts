@@ -3,6 +3,7 @@
 import {
   asKnownPure,
   type EpisodeHooks,
+  type SamplingHooks,
   type SimulationOptions,
   type SimulationReport,
   simulateWithHooks,
@@ -39,7 +40,7 @@ export async function walkPrograms(
   system: OpaqueSystem,
   roles: readonly ExternalRole[],
   { properties, signal, ...options }: SimulationOptions,
-  hooks: Omit<EpisodeHooks<unknown, AnyMessage, AnyEvent>, 'onTablesDropped' | 'repeat'> = {},
+  hooks: SamplingHooks = {},
   repeatsWalks = true,
 ): Promise<SimulationReport> {
   const abandonment = new AbortController();
@@ -67,15 +68,11 @@ export async function walkPrograms(
     const failure = findFirstFailure(roles, run.listSteps().slice(0, shown?.length ?? MAX_REPEATED_STEPS));
     return failure && blameProgram(run.describeSteps(failure.length), failure.facts);
   };
-  // A walk whose calls were left out looks like a stall, and must not cause a warning.
-  const onWalk: typeof hooks.onWalk = (...result) => {
-    if (!isHeapFull) hooks.onWalk?.(...result);
-  };
   const walk = (limits: SimulationOptions) =>
     simulateWithHooks(
       asKnownPure(system),
       { ...limits, ...(properties && { properties: [...new Set([WELL_BEHAVED_PROPERTY, ...properties])] }) },
-      { ...hooks, onWalk, onTablesDropped, repeat },
+      { ...hooks, onTablesDropped, repeat },
     );
   const report = await walk({
     ...options,
@@ -133,7 +130,7 @@ async function repeatUniformWalks(
 
 /** Adds warnings to a report that has no violation. */
 export function withWalkWarnings(report: SimulationReport, added: readonly Warning[]): SimulationReport {
-  return report.counterexample ? report : addWalkWarnings(report, added);
+  return report.verdict === 'violated' ? report : addWalkWarnings(report, added);
 }
 
 function addWalkWarnings(report: SimulationReport, added: readonly Warning[]): SimulationReport {

@@ -1,7 +1,9 @@
 /** What the properties and the system know about the running servers of one cluster. */
 
 import type { Local, LocalStep, Property } from '../../../model-check/index.ts';
+import { isSameJson } from '../../../model-check/internal.ts';
 import { memoize } from '../../support/collections.ts';
+import { InputError, previewValue } from '../../support/input-error.ts';
 import { type Input, isBreak } from '../programs/local-state.ts';
 import type { StartedProgram } from '../programs/no-restart.ts';
 import { type ExternalRole, indexRolesByActor } from '../programs/role.ts';
@@ -89,9 +91,11 @@ export interface Cluster {
   sentIn(step: ServerLocalStep): readonly ServerMessage[];
 }
 
+const NO_SNAPSHOT = { index: 0, term: 0 };
+
 // The logs are cached, because the properties read each log in many steps.
 const readWholeLog = memoize<RaftServerState['log'], CompactedLog>((log) => ({
-  snapshot: { index: 0, term: 0 },
+  snapshot: NO_SNAPSHOT,
   entries: log.map(({ term, command }) => ({ term, command })),
 }));
 const getReaderAfter = memoize(({ index, term, commands }: ServerSnapshot) => {
@@ -115,6 +119,7 @@ export function createCluster(servers: readonly string[], roles: readonly Extern
   });
 }
 
+/** @throws InputError if the programs announce different quorums */
 export function createClusterOf(
   servers: readonly string[],
   programByServer: ReadonlyMap<string, StartedProgram>,
@@ -122,9 +127,17 @@ export function createClusterOf(
 ): Cluster {
   const [first] = programByServer.values();
   const helloOf = (server: string) => programByServer.get(server)!.hello;
+  const quorums = quorumsOf(first, servers.length);
+  const deviant = programByServer
+    .values()
+    .find((each) => !isSameJson(quorumsOf(each, servers.length), quorums));
+  if (deviant)
+    throw new InputError(
+      `--server: ${previewValue(deviant.options.command)}: expected the same quorums as the other servers, which are ${previewValue(quorums)}`,
+    );
   return {
     servers,
-    quorums: quorumsOf(first, servers.length),
+    quorums,
     announcedQuorums: first?.hello.quorums ?? {},
     capabilitiesOf: helloOf,
     canRestart: (server) => helloOf(server).restart === true,

@@ -2,9 +2,12 @@
 import type { CoverageGoal } from '../../../model-check/index.ts';
 import { raftTopologyOf } from '../../../spec/raft/model/configuration.ts';
 import { notApplicableUnless, predicate, viewsOf } from '../../../spec/shared/clause.ts';
+import { memoize } from '../../support/collections.ts';
 import type { RaftServerState } from '../programs/server-state.ts';
+import { describeSkipped } from '../programs/skipped.ts';
 import {
   type Cluster,
+  type CompactedLog,
   type ExternalServerEvent,
   entryAt,
   findTermAt,
@@ -70,7 +73,7 @@ export function describeServerCoverage(scenario: ServerScenario, cluster: Cluste
       : []),
     ...describeQuorums(cluster),
     `not checked: ${UNSENT_EVENTS}`,
-    ...(scenario.skippedLemmas ?? []).map((name) => `not checked: the lemma ${name}, because you skipped it`),
+    ...describeSkipped(scenario.skipped).map((text) => `not checked: ${text}`),
     ...timers,
     ...describeCapability(
       'failingCalls',
@@ -93,6 +96,12 @@ const describeQuorums = ({ announcedQuorums }: Cluster): string[] =>
     ([servers, { election, commit }]) =>
       `the announced quorums of ${servers} servers: ${election} to elect a leader, and ${commit} to commit an entry`,
   );
+
+/** Returns the term at each index, or 0 within the snapshot. The result is cached, because most steps keep the log. */
+const listTerms = memoize(({ snapshot, entries }: CompactedLog) => [
+  ...Array<number>(snapshot.index).fill(0),
+  ...entries.map(({ term }) => term),
+]);
 
 /** The goals that each configuration must reach. Any other goal must be reached in one configuration. */
 export const GOALS_OF_EVERY_CONFIGURATION: readonly string[] = ['elected', 'committed'];
@@ -118,19 +127,18 @@ export function createServerCoverageGoals(
 ): CoverageGoal<RaftServerState, ServerMessage, ExternalServerEvent>[] {
   const { servers, campaigns, entries, crashes } = raftTopologyOf(scenario.configuration);
   const hasRivals = servers.length > 2 && servers.filter((id) => campaigns[id] !== 0).length > 1;
-  const inSomeServer = (name: string, holds: (state: RaftServerState) => boolean) =>
-    predicate([viewsOf(name, servers, ({ state }: ServerLocalState) => holds(state))], (results) =>
-      results.includes(true),
-    );
   const logsOf = ({ actor, before, after }: ServerLocalStep) =>
     [cluster.logOf(actor, before.state), cluster.logOf(actor, after.state)] as const;
   // A leader campaigns again only after it has crashed, or has seen the later term of a rival.
   const canLeadTwice = Object.values(campaigns).some((limit) => limit > 1) && (hasRivals || crashes > 0);
-  const logTerms = viewsOf('log terms', servers, ({ state }: ServerLocalState, server) => {
-    const { snapshot, entries: log } = cluster.logOf(server, state);
-    const terms = [...Array<number>(snapshot.index).fill(0), ...log.map(({ term }) => term)];
-    return { terms, leads: state.role === 'leader' ? state.term : 0, commits: state.commit > 0 };
-  });
+  const logTerms = viewsOf('log terms', servers, ({ state }: ServerLocalState, server) =>
+    listTerms(cluster.logOf(server, state)),
+  );
+  const ledTerms = viewsOf('led terms', servers, ({ state }: ServerLocalState) =>
+    state.role === 'leader' ? state.term : 0,
+  );
+  const leads = viewsOf('leads', servers, ({ state }: ServerLocalState) => state.role === 'leader');
+  const commits = viewsOf('commits', servers, ({ state }: ServerLocalState) => state.commit > 0);
   const snapshotServers = listServersWith(cluster, 'snapshots');
 
   const snapshotGoals = [
@@ -163,23 +171,23 @@ export function createServerCoverageGoals(
     {
       name: 'elected',
       statement: 'A server is elected.',
-      state: inSomeServer('leads', ({ role }) => role === 'leader'),
+      state: predicate([leads], (results) => results.includes(true)),
     },
     {
       name: 'committed',
       statement: 'An entry is committed.',
       notApplicable: notApplicableUnless(entries > 0, 'a command'),
-      state: inSomeServer('commits', ({ commit }) => commit > 0),
+      state: predicate([commits], (results) => results.includes(true)),
     },
     {
       name: 'majority-commits',
       statement: 'An entry is committed while only a majority of the servers has entries.',
       notApplicable: notApplicableUnless(servers.length > 2 && entries > 0, '3 servers and an entry'),
       state: predicate(
-        [logTerms],
-        (logs) =>
-          logs.some(({ commits }) => commits) &&
-          logs.filter(({ terms }) => terms.length > 0).length <=
+        [logTerms, commits],
+        (logs, haveCommitted) =>
+          haveCommitted.includes(true) &&
+          logs.filter((terms) => terms.length > 0).length <=
             Math.max(majorityOf(servers.length), cluster.quorums.commit),
       ),
     },
@@ -211,6 +219,7 @@ export function createServerCoverageGoals(
         ),
       step(step) {
         const [oldLog, log] = logsOf(step);
+        if (log === oldLog) return false;
         // A server may remove the conflicting entry in one step, and receive the right entry in another.
         // An entry of the leader's own term cannot conflict, so its removal is a bug and not a repair.
         const isRemoved = (term: number, index: number) =>
@@ -228,11 +237,11 @@ export function createServerCoverageGoals(
         canLeadTwice && entries > 0,
         'an entry, and a server that can lead twice',
       ),
-      state: predicate([logTerms], (logs) => {
+      state: predicate([logTerms, ledTerms], (logs, led) => {
         const isOnlyCopy = (term: number, position: number) =>
-          logs.filter(({ terms }) => terms[position] === term).length === 1;
-        return logs.some(({ terms, leads }) =>
-          terms.some((term, position) => term > 0 && term < leads && isOnlyCopy(term, position)),
+          logs.filter((terms) => terms[position] === term).length === 1;
+        return logs.some((terms, server) =>
+          terms.some((term, position) => term > 0 && term < led[server]! && isOnlyCopy(term, position)),
         );
       }),
     },

@@ -4,6 +4,7 @@
  */
 import type { Observer } from '../../../model-check/index.ts';
 import { canonical, isSameJson, sortDistinct } from '../../../model-check/internal.ts';
+import { isForwarded } from '../programs/forwarding.ts';
 import type { RaftServerState } from '../programs/server-state.ts';
 import {
   type Cluster,
@@ -91,8 +92,9 @@ export function createServerObservers(cluster: Cluster): ServerObserver[] {
         if (!hasLedBefore && !terms.includes(term)) terms.push(term);
       };
       // A server that sends an append acts as the leader of the append's term, whatever role it reports.
-      for (const { type, term } of cluster.sentIn(step))
-        if (type === 'append' && Number.isInteger(term)) addTerm(term);
+      for (const message of cluster.sentIn(step))
+        if (message.type === 'append' && Number.isInteger(message.term) && !isForwarded(message))
+          addTerm(message.term);
       if (after.role === 'leader') addTerm(after.term);
       return terms.length > 0 ? terms.map((term) => [term, step.actor]) : undefined;
     },

@@ -18,16 +18,12 @@ const hasOrderedLinks = (cluster: Cluster) => listServersWith(cluster, 'orderedL
 export const createLossyLinks = (servers: readonly string[]): Link[] =>
   servers.flatMap((from) => servers.map((to) => ({ from, to, lossy: true })));
 
-/** Connects the servers by ordered links, if they have announced them. */
-export function withLinks(
-  system: OpaqueSystem,
-  { isUnbounded }: ServerScenario,
-  cluster: Cluster,
-): OpaqueSystem {
+/** Connects the servers of a search by ordered links, if they have announced them. */
+export function withLinks(system: OpaqueSystem, cluster: Cluster): OpaqueSystem {
   if (!hasOrderedLinks(cluster)) return system;
   const { servers } = cluster;
-  const capacity = isUnbounded ? Infinity : MAX_MESSAGES_IN_TRANSIT;
-  const links = createLossyLinks(servers).map((link) => ({ ...link, ...(!isUnbounded && { capacity }) }));
+  const capacity = MAX_MESSAGES_IN_TRANSIT;
+  const links = createLossyLinks(servers).map((link) => ({ ...link, capacity }));
   const withFittingSends = (actor: OpaqueActor): OpaqueActor => ({
     ...actor,
     transition(state, event) {

@@ -1,29 +1,30 @@
 /** Explains a stall by the first thing that does not happen on the way from a timeout to a committed command. */
 import { type Cluster, findTermAt, lastIndexOf } from './cluster.ts';
-import type { RecoverySchedule, ServerRun } from './recovery-schedule.ts';
+import type { RaftRun } from './raft-run.ts';
+import type { RecoverySchedule } from './recovery-schedule.ts';
 
 /** @param schedule a schedule that has ended without recovery */
-export function describeMissingProgress(
-  run: ServerRun,
-  cluster: Cluster,
-  schedule: RecoverySchedule,
-): string {
-  const { leader, newIndex, leaders, hasCampaigned } = schedule;
+export function describeMissingProgress(run: RaftRun, cluster: Cluster, schedule: RecoverySchedule): string {
+  const { leader, newIndex, hasCampaigned, rounds } = schedule;
   const connected = schedule.connected.toSorted();
   if (leader !== undefined && newIndex !== undefined)
     return describeMissingCommit(run, cluster, connected, leader, newIndex);
 
+  const fairMoves = run.moves.slice(rounds[0]);
   const describeServer = (server: string) => {
     if (server !== leader && run.stateOf(server).role === 'leader')
       return `${server} does not step down although a later term has begun`;
     if (hasCampaigned.get(server) === false) return `${server} starts no election when it times out`;
-    return leaders.has(server) ? `${server} does not lead for long enough` : `${server} wins no election`;
+    const hasLed = fairMoves.some(
+      ({ actor, before, after }) => actor === server && after.role === 'leader' && before.role !== 'leader',
+    );
+    return hasLed ? `${server} does not lead for long enough` : `${server} wins no election`;
   };
   return connected.map(describeServer).join(', and ');
 }
 
 function describeMissingCommit(
-  run: ServerRun,
+  run: RaftRun,
   cluster: Cluster,
   connected: readonly string[],
   leader: string,

@@ -1,20 +1,15 @@
-/** Starts and stops the programs that play whole servers, of Raft or of Multi-Paxos. */
-import { isSameJson } from '../../../model-check/internal.ts';
+/** Starts and stops the programs that play Raft servers in a search. */
 import { raftTopologyOf } from '../../../spec/raft/model/configuration.ts';
-import { InputError, previewValue } from '../../support/input-error.ts';
+import { InputError } from '../../support/input-error.ts';
 import type { ProgramsUnderTest } from '../programs/plan/stage.ts';
 import type { LineTransport } from '../programs/protocol-client.ts';
-import { ExternalRole, type ProgramOptions } from '../programs/role.ts';
+import { ExternalRole } from '../programs/role.ts';
 import { startProgram } from '../programs/startup.ts';
 import { assignServers, refuseMixedLinks } from '../servers/assignment.ts';
 import type { WalkedPrograms } from '../servers/walks.ts';
-import { quorumsOf } from './cluster.ts';
 import type { ServerScenario, WalkPlan } from './scenarios.ts';
 
-export interface ServerPrograms
-  extends ProgramsUnderTest<readonly string[]>,
-    WalkedPrograms,
-    Pick<ProgramOptions, 'adaptedProtocol'> {
+export interface ServerPrograms extends ProgramsUnderTest<readonly string[]>, WalkedPrograms {
   /** Returns the connection to a program. By default, the command is run as a child process. */
   readonly connect?: (command: string) => LineTransport;
   /** A scenario with more states than this is searched with reductions, unless the option `reduce` is given. */
@@ -50,53 +45,38 @@ export class RunningServers {
   }
 
   /**
-   * Returns one started `ExternalRole` for each distinct command line. For walks by episodes, each stateful server
-   * gets a process of its own, which then continues from step to step, instead of being reset for every call.
+   * Returns one started `ExternalRole` for each distinct command line.
    *
    * @throws InputError if a server has no program. Synod's own server cannot stand in for it, because
    * external servers choose their own message format.
    */
-  getRoles({ configuration, isUnbounded }: ServerScenario): readonly ExternalRole[] {
+  getRoles({ configuration }: ServerScenario): readonly ExternalRole[] {
     const running = this.rolesBySize.get(configuration.servers);
     if (running) return running;
 
-    const { walkCommands, callOptions, connect, adaptedProtocol } = this.programs;
+    const { commands, callOptions, connect } = this.programs;
     if (callOptions.createServer)
       throw new InputError(
         'the run of a search needs a server that is a program: expected a command instead of a function',
       );
-    const commands = (isUnbounded && walkCommands) || this.programs.commands;
     const { servers } = raftTopologyOf(configuration);
-    const serversByCommand = assignServers(commands, servers);
+    const serversByCommand = assignServers(commands, servers, '--server');
 
     const roles: ExternalRole[] = [];
     this.rolesBySize.set(configuration.servers, roles);
-    const start = (command: string, ids: readonly string[]) => {
+    for (const [command, ids] of serversByCommand) {
       const selves = ids.map((id) => ({ role: 'server' as const, id, servers }));
       const role = new ExternalRole(
         'server',
         selves,
         servers,
-        { ...callOptions, command, ...(adaptedProtocol && { adaptedProtocol }) },
+        { ...callOptions, command },
         connect?.(command),
       );
       roles.push(role);
       startProgram(role, /* origin, for errors */ '--server');
-      return role;
-    };
-    for (const [command, ids] of serversByCommand) {
-      const first = start(command, isUnbounded ? ids.slice(0, 1) : ids);
-      const others = ids.slice(first.actors.length);
-      if (first.kind === 'stateful') for (const id of others) start(command, [id]);
-      else if (others.length > 0) start(command, others);
     }
     refuseMixedLinks(roles);
-    const quorums = quorumsOf(roles[0], servers.length);
-    const deviant = roles.find((role) => !isSameJson(quorumsOf(role, servers.length), quorums));
-    if (deviant)
-      throw new InputError(
-        `--server: ${previewValue(deviant.options.command)}: expected the same quorums as the other servers, which are ${previewValue(quorums)}`,
-      );
     return roles;
   }
 }

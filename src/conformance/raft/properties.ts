@@ -14,6 +14,7 @@ import { canonical } from '../../../model-check/internal.ts';
 import { findLogMismatch } from '../../../spec/raft/model/properties.ts';
 import { clause, viewOf, viewsOf } from '../../../spec/shared/clause.ts';
 import { memoize } from '../../support/collections.ts';
+import { isForwarded } from '../programs/forwarding.ts';
 import {
   type Cluster,
   type CompactedLog,
@@ -52,6 +53,7 @@ type Vote = readonly [term: unknown, candidate: string];
 function selectVotes(message: ServerMessage): readonly Vote[] | undefined {
   const { type, from, to, term, granted } = message;
   if (type === VOTE_RECORD) return [[term, Object(message).candidate]];
+  if (isForwarded(message)) return undefined;
   if (type === 'request-vote') return [[term, from]];
   return type === 'vote' && granted !== false ? to.map((candidate) => [term, candidate]) : undefined;
 }
@@ -299,9 +301,9 @@ function parseReceived(
   { event }: ServerLocalStep,
   type: StandardMessage['type'],
 ): StandardMessage | undefined {
-  return event.type === 'receive' && event.message.type === type
-    ? CompiledMessage.safeParse(event.message).data
-    : undefined;
+  const isStandard =
+    event.type === 'receive' && event.message.type === type && z.validate(CompiledMessage, event.message);
+  return isStandard ? (event.message as unknown as StandardMessage) : undefined;
 }
 
 /** Checks the election restriction (section 5.4.1 of the Raft paper). Repeating a vote is always allowed. */

@@ -1,8 +1,8 @@
 import { WELL_BEHAVED } from '../programs/well-behaved.ts';
 import { FRESH_READS } from '../servers/reads.ts';
+import { RECOVERS } from '../servers/recovery.ts';
 import { createCluster } from './cluster.ts';
 import { createServerProperties } from './properties.ts';
-import { RECOVERS } from './recovery.ts';
 
 /** The properties of Raft servers that a user can select or skip. Their names do not depend on the cluster. */
 export const RAFT_PROPERTIES = [

@@ -6,8 +6,9 @@ import { InputError, previewValue } from '../../support/input-error.ts';
 import { inputKey, type LocalState } from '../programs/local-state.ts';
 import type { StartedProgram } from '../programs/no-restart.ts';
 import type { ScopePart } from '../programs/plan/scope.ts';
-import type { ExternalRole } from '../programs/role.ts';
+import type { ExternalRole, ProgramOptions } from '../programs/role.ts';
 import type { RaftServerState } from '../programs/server-state.ts';
+import { nameServerOption } from '../servers/assignment.ts';
 import type { ServerMessage } from './cluster.ts';
 import { showInput } from './show.ts';
 
@@ -47,11 +48,12 @@ export const toObservedProgram = (role: ExternalRole): ObservedProgram => ({
  * @throws InputError
  */
 export function refuseShiftedStart(
-  command: string,
+  options: ProgramOptions,
   { commit, log, snapshot }: RaftServerState,
   requests: readonly unknown[],
 ): void {
-  const refuse = (problem: string) => new InputError(`--server: ${previewValue(command)}: ${problem}`);
+  const refuse = (problem: string) =>
+    new InputError(`${nameServerOption(options)}: ${previewValue(options.command)}: ${problem}`);
   if (log.length > 0 || Object(snapshot).index > 0) return;
   if (commit > 0)
     throw refuse(
@@ -72,7 +74,7 @@ export function refuseShiftedIndices(roles: readonly ExternalRole[]): void {
         ({ input }) => Object(input).type === 'time-out',
       )?.result;
       const requests = result?.kind === 'valid' ? result.response.send : [];
-      refuseShiftedStart(role.options.command, serverStateOf(initial), requests);
+      refuseShiftedStart(role.options, serverStateOf(initial), requests);
     }
 }
 

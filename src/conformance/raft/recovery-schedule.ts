@@ -1,12 +1,13 @@
 /**
  * The fair schedule that follows the faults of a walk. The connected servers get every message, in order, and take
  * *rounds*. In each round, the leader may get a command, or else a server times out. Then every timer fires, and
- * every call that still waits fails.
+ * every call that still waits fails. Nobody times out before the timers of an election have finished.
  *
  * The schedule must let every legal Raft make progress, so it errs on the side of patience.
  */
 import type { SteeredRun } from '../../../model-check/internal.ts';
 import type { RaftServerState } from '../programs/server-state.ts';
+import { Group } from '../servers/group.ts';
 import { type Cluster, type ExternalServerEvent, lastIndexOf, type ServerMessage } from './cluster.ts';
 
 export type ServerRun = SteeredRun<RaftServerState, ServerMessage, ExternalServerEvent>;
@@ -21,17 +22,16 @@ const ROUNDS_PER_HEARTBEAT = 10;
 const MAX_ROUNDS_PER_HEARTBEAT = 200;
 /** The heartbeats or commands that a leader gets beyond the two for each entry, which back up and catch up. */
 const SPARE_ATTEMPTS = 6;
-/** Interrupts an exchange that would go on forever. The next round continues it. */
+/** A livelock fills every exchange of hundreds of rounds, so the exchanges are short. */
 const MAX_DELIVERIES_PER_SERVER = 20;
 
 export class RecoverySchedule {
-  /** The number of the run's moves and steps at the start of each round. */
-  readonly rounds: { readonly moves: number; readonly steps: number }[] = [];
+  /** The number of the run's steps at the start of each round. */
+  readonly rounds: number[] = [];
   readonly connected: readonly string[];
   /** For each server that has timed out, whether it has ever raised its term or sent a message in that step. */
   readonly hasCampaigned = new Map<string, boolean>();
-  /** The servers that have been the `leader` after some delivery. */
-  readonly leaders = new Set<string>();
+  readonly group: Group<RaftServerState, ServerMessage, ExternalServerEvent>;
   private readonly run: ServerRun;
   private readonly cluster: Cluster;
   /** The leader that has accepted new commands, and the index of the first. */
@@ -46,6 +46,7 @@ export class RecoverySchedule {
     this.run = run;
     this.cluster = cluster;
     this.connected = connected;
+    this.group = new Group(run, connected, MAX_DELIVERIES_PER_SERVER);
   }
 
   /** The connected leader of the highest term that a connected server has. Nobody times out while there is one. */
@@ -62,7 +63,7 @@ export class RecoverySchedule {
 
   /** Takes rounds until a new command is committed on all connected servers, and returns whether that happened. */
   async recover(): Promise<boolean> {
-    const { run, connected } = this;
+    const { run, connected, group } = this;
     const maxAttempts = SPARE_ATTEMPTS + 2 * Math.max(...connected.map((server) => this.lastIndexOf(server)));
     const maxTimeouts = TURNS_PER_SERVER * TIMEOUTS_PER_TURN * connected.length;
     let isQuiet = true;
@@ -71,8 +72,9 @@ export class RecoverySchedule {
     const awaitsHeartbeat = () => silentTicks > 0 && silentTicks < MAX_ROUNDS_PER_HEARTBEAT;
     const hasRoundsLeft = () => this.rounds.length < maxTimeouts + maxAttempts * roundsPerHeartbeat;
     while ((hasRoundsLeft() || awaitsHeartbeat()) && !run.isOver) {
-      this.rounds.push({ moves: run.moves.length, steps: run.length });
-      await this.deliverAll();
+      this.rounds.push(run.length);
+      await group.exchange();
+      await group.finishTimers(() => this.leader !== undefined);
       const { leader } = this;
       const isCommandDue =
         isQuiet || this.rounds.length % ROUNDS_PER_HEARTBEAT === 0 || !this.isTargetOf(leader);
@@ -92,7 +94,7 @@ export class RecoverySchedule {
       silentTicks = isSilent && !isQuiet && leader !== undefined ? silentTicks + 1 : 0;
       const hasAttemptsLeft = leader !== undefined && this.commandCount < maxAttempts;
       const isWaiting = [...this.resumeRoundByTimer.values()].some((round) => round > this.rounds.length);
-      if (isQuiet && !hasActed && !hasAttemptsLeft && !isWaiting && run.undelivered.size === 0) break;
+      if (isQuiet && !hasActed && !hasAttemptsLeft && !isWaiting && !group.hasMessagesInTransit) break;
     }
     return false;
   }
@@ -119,7 +121,7 @@ export class RecoverySchedule {
     const turn = Math.floor(this.timeoutCount++ / TIMEOUTS_PER_TURN);
     const server = candidates[turn % candidates.length]!;
     const [{ term }, sendCount] = [this.run.stateOf(server), this.run.sends.length];
-    await this.act(server, { type: 'time-out' });
+    await this.group.take(server, { type: 'time-out' });
     if (!this.hasCampaigned.get(server))
       this.hasCampaigned.set(
         server,
@@ -134,7 +136,7 @@ export class RecoverySchedule {
   private async exposeOldLeaders(): Promise<void> {
     for (const server of this.connected)
       if (this.run.stateOf(server).role === 'leader' && !this.cluster.capabilitiesOf(server).timers)
-        for (const event of this.listEvents(server, 'command')) await this.act(server, event);
+        await this.group.act(server, 'command');
   }
 
   private async giveCommand(leader: string): Promise<void> {
@@ -143,45 +145,24 @@ export class RecoverySchedule {
       this.commandCount = 0;
     }
     this.commandCount += 1;
-    for (const event of this.listEvents(leader, 'command')) await this.act(leader, event);
+    await this.group.act(leader, 'command');
   }
 
   private async fireTimersAndFailCalls(): Promise<void> {
+    const { group } = this;
     const round = this.rounds.length;
     for (const server of this.connected)
-      for (const event of this.listEvents(server, 'timer')) {
-        if (round < (this.resumeRoundByTimer.get(event.name) ?? 0)) continue;
+      for (const event of group.listEvents(server, 'timer')) {
+        const { name } = Object(event);
+        if (round < (this.resumeRoundByTimer.get(name) ?? 0)) continue;
         const { leader } = this;
-        await this.act(server, event);
+        await group.take(server, event);
         // Such a timer stands for a silence that a connected leader does not have. Each pause is longer than the last.
         if (leader !== undefined && this.leader !== leader)
-          this.resumeRoundByTimer.set(event.name, 2 * round + ROUNDS_PER_HEARTBEAT);
+          this.resumeRoundByTimer.set(name, 2 * round + ROUNDS_PER_HEARTBEAT);
       }
     for (const server of this.connected)
-      for (const event of this.listEvents(server, 'fail'))
-        if (this.run.undelivered.size === 0) await this.act(server, event);
-  }
-
-  private listEvents<Type extends ExternalServerEvent['type']>(server: string, type: Type) {
-    const isOfType = (event: {
-      readonly type: string;
-    }): event is Extract<ExternalServerEvent, { type: Type }> => event.type === type;
-    return this.run.listOwnEvents(server).filter(isOfType);
-  }
-
-  private async act(server: string, event: ExternalServerEvent): Promise<void> {
-    if (await this.run.take(server, event)) await this.deliverAll();
-  }
-
-  private async deliverAll(): Promise<void> {
-    const { run, connected } = this;
-    let deliveriesLeft = MAX_DELIVERIES_PER_SERVER * connected.length;
-    // Iteration over a set also visits the sends that are added meanwhile.
-    for (const send of run.undelivered) {
-      if (!connected.includes(send.to) || !connected.includes(send.message.from))
-        run.undelivered.delete(send);
-      else if (deliveriesLeft-- > 0) await run.deliver(send);
-      if (run.stateOf(send.to).role === 'leader' && send.to === this.leader) this.leaders.add(send.to);
-    }
+      for (const event of group.listEvents(server, 'fail'))
+        if (!group.hasMessagesInTransit) await group.take(server, event);
   }
 }

@@ -1,9 +1,9 @@
 /** The property `recovers`, which is tested at the end of each walk by episodes. */
 
-import type { FailedEnding, RandomStream, WalkEnding, Warning } from '../../../model-check/internal.ts';
+import type { FailedEnding, RandomStream } from '../../../model-check/internal.ts';
 import { formatCount } from '../../support/words.ts';
 import type { RaftServerState } from '../programs/server-state.ts';
-import { RECOVERS_PROPERTY } from '../servers/walks.ts';
+import { type Endings, findUnansweredRead, RECOVERS, withDoubt } from '../servers/recovery.ts';
 import {
   type Cluster,
   type ExternalServerEvent,
@@ -12,90 +12,71 @@ import {
   type ServerMessage,
 } from './cluster.ts';
 import { describeMissingProgress } from './missing-progress.ts';
+import type { RaftRun } from './raft-run.ts';
 import { isFilledList } from './recorded-responses.ts';
 import { RecoverySchedule, type ServerRun } from './recovery-schedule.ts';
 
-export const RECOVERS = {
-  name: RECOVERS_PROPERTY,
-  kind: 'requirement',
-  statement: 'When the faults of a walk end, a connected majority commits a new command on all its servers.',
-} as const;
+const CHANCES = {
+  /** Otherwise only a quorum is connected. */
+  connectsEveryone: 0.4,
+  /** Without their leader, the servers must also show that they can elect one. */
+  leavesLeaderOut: 0.5,
+};
 
 /** A livelock can fill hundreds of rounds that all differ. Describing each step would take minutes. */
 const MAX_SHOWN_FAIR_STEPS = 300;
 
-export class Recovery implements WalkEnding<RaftServerState, ServerMessage, ExternalServerEvent> {
-  readonly property = RECOVERS;
-  /** Describes the first stall that may be the fault of the wrapper. */
-  warning: Warning | undefined;
-  private readonly cluster: Cluster;
-  private readonly isSelected: boolean;
-  private readonly connected: readonly string[] | undefined;
-  private readonly wrapperGap: string | undefined;
-
-  /**
-   * @param isSelected whether the user has asked for the property, which makes every stall a violation
-   * @param connected the servers that must recover, which are otherwise drawn for each walk
-   * @param wrapperGap what the wrapper may lack in any stall
-   */
-  constructor(cluster: Cluster, isSelected: boolean, connected?: readonly string[], wrapperGap?: string) {
-    this.wrapperGap = wrapperGap;
-    this.connected = connected;
-    this.cluster = cluster;
-    this.isSelected = isSelected;
-  }
-
-  async finish(run: ServerRun, random: RandomStream): Promise<FailedEnding | undefined> {
-    const { cluster } = this;
-    const { servers, quorums } = cluster;
-    const excusesEveryStall = this.wrapperGap || listServersWith(cluster, 'timers').length < servers.length;
-    // Each further stall would only repeat the warning.
-    if (this.warning && excusesEveryStall) return undefined;
-    const size = random.nextChance(0.4) ? servers.length : Math.max(quorums.election, quorums.commit);
-    const order = random.shuffle(servers);
-    // Without their leader, the servers must also show that they can elect one.
-    const rankOf = (server: string) => Number(run.stateOf(server).role === 'leader');
-    if (random.nextChance(0.5)) order.sort((a, b) => rankOf(a) - rankOf(b));
-    const connected = this.connected ?? order.slice(0, size);
+/**
+ * @param connected the servers that must recover, which are otherwise drawn for each walk
+ * @param wrapperGap what the wrapper may lack in any stall
+ */
+export function createEndings(
+  cluster: Cluster,
+  connected?: readonly string[],
+  wrapperGap?: string,
+): Endings<RaftServerState, ServerMessage, ExternalServerEvent> {
+  async function finish(run: RaftRun, random: RandomStream): Promise<FailedEnding | undefined> {
+    const schedule = new RecoverySchedule(run, cluster, connected ?? drawConnected(run, cluster, random));
+    const start = run.length + 1;
+    const firstFairSend = run.sends.length;
     // A message from before the end of the faults could do the work of a missing timer.
     run.undelivered.clear();
-
-    const stall = await findStall(run, cluster, connected);
-    const wrapperGap = this.wrapperGap ?? stall?.wrapperGap;
-    if (!stall || this.isSelected || wrapperGap === undefined) return stall?.ending;
-    this.warning ??= {
-      name: 'no-recovery',
-      text: `after the faults of a walk, ${stall.ending.facts}. Either the server has a bug, or ${wrapperGap}. To see the run, add --property recovers`,
-    };
-    return undefined;
+    const hasCommitted = await schedule.recover();
+    if (run.isOver) return undefined;
+    const stall = hasCommitted
+      ? await findUnansweredRead(run, schedule.group, () => [schedule.leader ?? []].flat(), start)
+      : describeStall(run, cluster, schedule, start);
+    return stall && withDoubt(stall, wrapperGap ?? findWrapperGap(run, cluster, schedule, firstFairSend));
   }
+  return {
+    recovery: { property: RECOVERS, finish: (run, random) => finish(run as RaftRun, random) },
+    doubtsEveryStall:
+      wrapperGap !== undefined || listServersWith(cluster, 'timers').length < cluster.servers.length,
+  };
 }
 
-interface Stall {
-  readonly ending: FailedEnding;
-  /** What the wrapper may lack, if that could explain the stall. */
-  readonly wrapperGap: string | undefined;
+/** Returns the servers that stay connected, in the order in which they time out. */
+function drawConnected(run: ServerRun, { servers, quorums }: Cluster, random: RandomStream): string[] {
+  const connectsEveryone = random.nextChance(CHANCES.connectsEveryone);
+  const order = random.shuffle(servers);
+  const rankOf = (server: string) => Number(run.stateOf(server).role === 'leader');
+  if (random.nextChance(CHANCES.leavesLeaderOut)) order.sort((a, b) => rankOf(a) - rankOf(b));
+  return connectsEveryone ? order : order.slice(0, Math.max(quorums.election, quorums.commit));
 }
 
-/** Ends the faults of a run, and describes how the connected servers stall. Returns undefined if they recover. */
-export async function findStall(
-  run: ServerRun,
+/** @param start the number of the first step after the faults */
+function describeStall(
+  run: RaftRun,
   cluster: Cluster,
-  connected: readonly string[],
-): Promise<Stall | undefined> {
-  const start = run.length + 1;
-  const firstFairSend = run.sends.length;
-  const schedule = new RecoverySchedule(run, cluster, connected);
-  if ((await schedule.recover()) || run.isOver) return undefined;
-
-  const { rounds } = schedule;
+  schedule: RecoverySchedule,
+  start: number,
+): FailedEnding {
+  const { rounds, connected } = schedule;
   const { first, end } = findRepeatingRounds(schedule, run);
-  const repeatingMoves = run.moves.slice(rounds[first]?.moves);
+  const repeatingMoves = run.moves.slice(rounds[first]);
   const describeServer = (server: string) => {
     const state = run.stateOf(server);
-    const isSilent = !run.sends.some(
-      ({ sentBy }) => sentBy.actor === server && repeatingMoves.includes(sentBy),
-    );
+    const isSilent = !repeatingMoves.some(({ actor, sent }) => actor === server && sent.length > 0);
     const isDeaf = !repeatingMoves.some(({ actor, send }) => actor === server && send);
     const silence = [...(isDeaf ? ['receives nothing'] : []), ...(isSilent ? ['sends nothing'] : [])].join(
       ' and ',
@@ -105,12 +86,9 @@ export async function findStall(
   };
   const names = connected.toSorted();
   const facts = `${names.join(', ')} stay connected for ${formatCount(rounds.length, 'round')}, but ${describeMissingProgress(run, cluster, schedule)}. In the end, ${names.map(describeServer).join('; ')}`;
-  const recovery = { connected: [...connected], start, repeatsFrom: (rounds[first]?.steps ?? 0) + 1 };
-  const length = Math.min(rounds[end]?.steps ?? run.length, start + MAX_SHOWN_FAIR_STEPS);
-  return {
-    ending: { facts, length, recovery },
-    wrapperGap: findWrapperGap(run, cluster, schedule, firstFairSend),
-  };
+  const recovery = { connected: [...connected], start, repeatsFrom: (rounds[first] ?? 0) + 1 };
+  const length = Math.min(rounds[end] ?? run.length, start + MAX_SHOWN_FAIR_STEPS);
+  return { facts, length, recovery };
 }
 
 /**
@@ -118,9 +96,9 @@ export async function findStall(
  * takes which type of step. The range starts where the rounds come to be of the kinds of the schedule's second half.
  */
 function findRepeatingRounds({ rounds }: RecoverySchedule, run: ServerRun): { first: number; end: number } {
-  const kinds = rounds.map(({ moves }, index) =>
+  const kinds = rounds.map((moves, index) =>
     run.moves
-      .slice(moves, rounds[index + 1]?.moves)
+      .slice(moves, rounds[index + 1])
       .map(({ actor, event, send }) => `${actor} ${String(send?.message.type ?? event.type)}`)
       .join(),
   );

@@ -42,14 +42,13 @@ export async function replayRaftServers(
 }
 
 function followRun(programs: ServerPrograms, saved: SavedViolation, locate: PlaceFormatter): Promise<Replay> {
-  const {
-    configuration: { skipped: _, ...bounds },
-    counterexample,
-  } = saved;
+  const { counterexample } = saved;
+  const { recovery } = counterexample;
+  const { skipped: _, ...reported } = saved.configuration;
+  const bounds = recovery ? { servers: recovery.servers ?? reported['servers'] } : reported;
   const configuration = parseInput(RaftConfiguration, bounds, (path) => locate(['configuration', ...path]));
   const scenario = findScenario(configuration, !('campaigns' in bounds), counterexample.steps.length);
-  const { recovery } = counterexample;
-  if (recovery || scenario.isUnbounded)
+  if (scenario.isUnbounded)
     return followSteps(counterexample, (signal, hooks) =>
       walkServers(
         scenario,

@@ -2,6 +2,7 @@
 import type { z } from 'zod';
 import type { Report } from '../../../model-check/index.ts';
 import { RaftConfiguration } from '../../../spec/raft/model/configuration.ts';
+import type { Skipped } from '../programs/skipped.ts';
 
 /** How often each server may use an optional capability in one run, if it announces the capability. */
 export interface CapabilityBounds {
@@ -25,20 +26,19 @@ export interface ServerScenario extends CapabilityBounds {
   readonly countsEmptyEntries?: true;
   /** Whether the scenario is for walks by episodes, which bound only the crashes, and deliver every kind of message. */
   readonly isUnbounded?: true;
-  /** The names of the lemmas that are not checked. */
-  readonly skippedLemmas?: readonly string[] | undefined;
+  readonly skipped?: Skipped;
 }
 
 /** Returns the `configuration` of a report, which has only the bounds that apply. */
 export function toReportedConfiguration({
   configuration,
   isUnbounded,
-  skippedLemmas,
+  skipped,
 }: ServerScenario): Report['configuration'] {
   const { servers, crashes } = configuration;
   return {
     ...(isUnbounded ? { servers, crashes } : (configuration as Report['configuration'])),
-    ...(skippedLemmas && { skipped: [...skippedLemmas] }),
+    ...(skipped && { skipped: skipped.map(({ name }) => name) }),
   };
 }
 

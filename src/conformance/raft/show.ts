@@ -1,8 +1,6 @@
 /** Formats the logs, messages, inputs and responses of external Raft servers as short texts for reports. */
 import { canonical } from '../../../model-check/internal.ts';
 import type { Input } from '../programs/local-state.ts';
-import type { ResponseFormatter } from '../programs/lock/changes.ts';
-import type { RaftServerState } from '../programs/server-state.ts';
 import type { ExternalServerEvent, ServerMessage } from './cluster.ts';
 import { parseStandardMessages } from './messages.ts';
 
@@ -42,14 +40,3 @@ export function showInput(input: Input | ExternalServerEvent): string {
   if (input.type === 'compact') return `compact ${input.index}`;
   return input.type === 'command' ? `command ${input.command}` : input.type;
 }
-
-/** The wording for the calls and responses of a server, used to report what differs from a lock file. */
-export const serverWording: ResponseFormatter = {
-  describeInput: showInput,
-  describeResponse({ state, send }) {
-    // The outer `state` is the checker's wrapper around the state that the server reported.
-    const { role, term, log, commit } = (state as { readonly state: RaftServerState }).state;
-    const sent = send.map((message) => `${showMessage(message)} to ${message.to.join(', ')}`);
-    return `sends ${sent.join('; ') || 'nothing'} as a ${role} of term ${term} with log ${showLog(log)}, commit ${commit}`;
-  },
-};

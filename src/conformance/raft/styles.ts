@@ -2,7 +2,8 @@
 
 import { type RandomStream, takeEpisodes } from '../../../model-check/internal.ts';
 import type { RaftServerState } from '../programs/server-state.ts';
-import { takeLateReads } from '../servers/late-reads.ts';
+import { isReadingWalk } from '../servers/reads.ts';
+import { Rounds } from '../servers/rounds.ts';
 import { type SwarmGuide, takeSwarmWalk } from '../servers/swarm.ts';
 import { type Cluster, listServersWith } from './cluster.ts';
 import type { ServerRun } from './recovery-schedule.ts';
@@ -18,22 +19,26 @@ const CHANCES = {
 };
 
 export function createSteering(cluster: Cluster) {
-  const hasReads = listServersWith(cluster, 'reads').length > 0;
-  const guide: SwarmGuide<RaftServerState> = {
-    hasOrderedLinks: listServersWith(cluster, 'orderedLinks').length > 0,
-    leads: ({ role }) => role === 'leader',
-    countDecisions: ({ commit }) => commit,
-  };
+  const announcesReads = listServersWith(cluster, 'reads').length > 0;
+  const hasOrderedLinks = listServersWith(cluster, 'orderedLinks').length > 0;
   return async (run: ServerRun, random: RandomStream, maxSteps: number, walk: number): Promise<boolean> => {
     const isOpening = walk < (OPENING_WALKS[cluster.servers.length] ?? 0);
+    const hasReads = announcesReads && isReadingWalk(walk, isOpening);
+    const guide: SwarmGuide<RaftServerState> = {
+      hasOrderedLinks,
+      hasReads,
+      leads: ({ role }) => role === 'leader',
+      countDecisions: ({ commit }) => commit,
+    };
     if (isOpening && !hasReads) return await takeEpisodes(run, random, maxSteps);
     const hasEpisodes = isOpening || random.nextChance(CHANCES.startsWithEpisodes);
     const hasSwarm = isOpening || !hasEpisodes || random.nextChance(CHANCES.endsWithSwarm);
-    if (isOpening) await takeEpisodes(run, random, maxSteps, /* ignoredType */ 'read');
-    else if (hasEpisodes) await takeEpisodes(run, random, hasSwarm ? Math.ceil(maxSteps / 3) : maxSteps);
-    if (hasEpisodes && hasReads) await takeLateReads(run, random, guide);
+    const maxEpisodeSteps = hasSwarm && !isOpening ? Math.ceil(maxSteps / 3) : maxSteps;
+    const ignoredType = hasReads && !isOpening ? undefined : 'read';
+    if (hasEpisodes) await takeEpisodes(run, random, maxEpisodeSteps, ignoredType);
+    if (hasEpisodes && hasReads) await new Rounds(run, random, guide).probeReads();
     if (hasSwarm) await takeSwarmWalk(run, random, maxSteps, guide);
-    if (hasSwarm && hasReads) await takeLateReads(run, random, guide);
+    if (hasSwarm && hasReads) await new Rounds(run, random, guide).probeReads();
     return true;
   };
 }

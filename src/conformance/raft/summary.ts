@@ -9,6 +9,7 @@ import type { StartedProgram } from '../programs/no-restart.ts';
 import type { ScopePart, SearchScope } from '../programs/plan/scope.ts';
 import type { HelloResponse } from '../programs/protocol.ts';
 import type { ExternalRole } from '../programs/role.ts';
+import { describeSkipped } from '../programs/skipped.ts';
 import type { ConformanceDraft } from '../programs/stop-reason.ts';
 import { GOALS_OF_EVERY_CONFIGURATION, HINT_BY_GOAL, UNSENT_EVENTS } from './coverage.ts';
 import { listLostKinds } from './lost-messages.ts';
@@ -62,7 +63,7 @@ export function listRemarks(
     notChecked: [
       ...(roles.some(({ hello }) => hello.timers) ? [] : ['timers other than the election timeout']),
       UNSENT_EVENTS,
-      ...(scenarios[0]?.skippedLemmas ?? []).map((name) => `the lemma ${name}, because you skipped it`),
+      ...describeSkipped(scenarios[0]?.skipped),
     ],
     assumed: roles.some(({ hello }) => hello.quorums) ? ['the quorums that the servers announce'] : [],
   };

@@ -8,9 +8,9 @@ import type { Break, System } from '../../../model-check/index.ts';
 import { raftTopologyOf } from '../../../spec/raft/model/configuration.ts';
 import { isBreak, type OpaqueSystem } from '../programs/local-state.ts';
 import type { ExternalRole } from '../programs/role.ts';
-import { ANSWER_RECORD, type RaftServerState } from '../programs/server-state.ts';
+import type { RaftServerState } from '../programs/server-state.ts';
+import { isChecked } from '../programs/skipped.ts';
 import { type ProgramLimits, withPrograms } from '../programs/system.ts';
-import { createRead } from '../servers/reads.ts';
 import {
   type Cluster,
   type CompactedLog,
@@ -18,7 +18,6 @@ import {
   type ExternalServerEvent,
   findTermAt,
   lastIndexOf,
-  listServersWith,
   type ServerLocalStep,
   type ServerMessage,
 } from './cluster.ts';
@@ -27,20 +26,14 @@ import { createServerObservers } from './history.ts';
 import { describeBreak, withLinks } from './links.ts';
 import { listLostKinds } from './lost-messages.ts';
 import { createServerProperties } from './properties.ts';
-import { createReadGoal, createReadObserver, createReadProperty, describeAnswers } from './reads.ts';
 import type { ServerScenario } from './scenarios.ts';
 import { showMessage } from './show.ts';
 
 export type ServerSystem = System<RaftServerState, ServerMessage, ExternalServerEvent>;
 
-/** Each read has a new id, which would make a search endless. */
-const sendsReads = ({ isUnbounded }: ServerScenario, cluster: Cluster): boolean =>
-  isUnbounded === true && listServersWith(cluster, 'reads').length > 0;
-
 /** Returns the system of a scenario without its transitions, which come from the programs. */
 export function createServerSystem(scenario: ServerScenario, cluster: Cluster): ServerSystem {
   const { servers, asks, entries, crashes } = raftTopologyOf(scenario.configuration);
-  const hasReads = sendsReads(scenario, cluster);
   const [firstServer = ''] = servers;
   return {
     name: 'raft',
@@ -66,16 +59,12 @@ export function createServerSystem(scenario: ServerScenario, cluster: Cluster): 
       },
     })),
     crashes: { budget: crashes },
-    observers: [...createServerObservers(cluster), ...(hasReads ? [createReadObserver(cluster)] : [])],
-    properties: [
-      ...createServerProperties(cluster).filter(({ name }) => !scenario.skippedLemmas?.includes(name)),
-      ...(hasReads ? [createReadProperty()] : []),
-    ],
-    coverageGoals: [
-      ...createServerCoverageGoals(scenario, cluster),
-      ...(hasReads ? [createReadGoal(cluster)] : []),
-    ],
-    describe: (step) => `${describeStep(step)}${hasReads ? describeAnswers(cluster, step) : ''}`,
+    observers: createServerObservers(cluster),
+    properties: createServerProperties(cluster).filter((each) =>
+      isChecked(each, undefined, scenario.skipped),
+    ),
+    coverageGoals: createServerCoverageGoals(scenario, cluster),
+    describe: describeStep,
   };
 }
 
@@ -91,25 +80,18 @@ export function createExternalRaftSystem(
   const limitsOf = (server: string): ProgramLimits => ({
     // Commands need no budget, because a leader gets none once its log has no room for commands.
     budgets: {
-      'time-out': scenario.isUnbounded ? Infinity : campaigns[server]!,
+      'time-out': campaigns[server]!,
       command: Number.POSITIVE_INFINITY,
       timer: scenario.timers,
       fail: scenario.failedCalls,
       compact: scenario.compactions,
-      // A finite budget makes the state count the reads.
-      ...(sendsReads(scenario, cluster) && { read: Number.MAX_SAFE_INTEGER }),
     },
     freeIfUnchanged: ['timer', 'fail'],
     isLost: (message, input) =>
-      Object(message).type === ANSWER_RECORD ||
       lostKinds.some(({ matches }) => matches(message as ServerMessage, Object(input).message)),
   });
   const limits = new Map(servers.map((server) => [server, limitsOf(server)]));
-  return withLinks(
-    withPrograms({ system: system as unknown as OpaqueSystem, limits }, roles),
-    scenario,
-    cluster,
-  );
+  return withLinks(withPrograms({ system: system as unknown as OpaqueSystem, limits }, roles), cluster);
 }
 
 /**
@@ -124,6 +106,9 @@ function countEmptyFirstEntries(log: CompactedLog): number {
   ).length;
 }
 
+const listDistinct = (names: readonly string[]): Iterable<string> =>
+  names.length > 1 ? new Set(names) : names;
+
 /** Returns the events that a server's optional capabilities enable in a state. */
 function listOptionalEvents(
   scenario: ServerScenario,
@@ -131,12 +116,12 @@ function listOptionalEvents(
   server: string,
   state: RaftServerState,
 ): ExternalServerEvent[] {
-  const { timers, failingCalls, snapshots, reads } = cluster.capabilitiesOf(server);
+  const { timers, failingCalls, snapshots } = cluster.capabilitiesOf(server);
   const events: ExternalServerEvent[] = [];
   if (timers && scenario.timers > 0)
-    for (const name of new Set(state['timers'] as string[])) events.push({ type: 'timer', name });
+    for (const name of listDistinct(state['timers'] as string[])) events.push({ type: 'timer', name });
   if (failingCalls && scenario.failedCalls > 0)
-    for (const call of new Set(state['calls'] as string[])) events.push({ type: 'fail', call });
+    for (const call of listDistinct(state['calls'] as string[])) events.push({ type: 'fail', call });
   if (snapshots) {
     const log = cluster.logOf(server, state);
     const last = Math.min(state.commit, lastIndexOf(log));
@@ -144,7 +129,6 @@ function listOptionalEvents(
     const first = Math.max(log.snapshot.index + 1, scenario.isUnbounded ? last - 1 : 0);
     for (let index = first; index <= last; index++) events.push({ type: 'compact', index });
   }
-  if (reads && scenario.isUnbounded) events.push(createRead(server, Object(state['taken']).read ?? 0));
   return events;
 }
 
@@ -153,7 +137,7 @@ function describeStep(step: ServerLocalStep): string {
   if (isBreak(step)) return describeBreak(actor, event as unknown as Break);
   switch (event.type) {
     case 'crash':
-      return `${actor} crashes, and restarts`;
+      return `${actor} crashes${event.lost ? ' before its last write is on disk' : ''}, and restarts`;
     case 'time-out':
       return `${actor} times out`;
     case 'command':

@@ -1,101 +1,108 @@
 /** Takes random walks through a cluster of external Raft servers. */
 
 import type { Counterexample, Report, SimulationOptions, Warning } from '../../../model-check/internal.ts';
+import { raftTopologyOf } from '../../../spec/raft/model/configuration.ts';
 import { uniqueBy, withoutUndefined } from '../../support/collections.ts';
 import { resolveWorkerScript } from '../../workers/file.ts';
-import type { ExternalRole } from '../programs/role.ts';
-import { buildProgramReport } from '../programs/verdict.ts';
-import { walkPrograms } from '../programs/walks.ts';
-import { FRESH_READS } from '../servers/reads.ts';
+import type { Finding, OpaqueSystem } from '../programs/local-state.ts';
+import { isChecked } from '../programs/skipped.ts';
+import { WELL_BEHAVED } from '../programs/well-behaved.ts';
+import { withLiveServers } from '../servers/live-server.ts';
+import { ANSWERS_READ, FRESH_READS } from '../servers/reads.ts';
 import { MAX_PLANNED_STEPS } from '../servers/sample.ts';
-import { type SteeringHooks, type WalkResult, walkOnThreads } from '../servers/walks.ts';
-import { createCluster } from './cluster.ts';
-import { type RaftWalkResult, walkFunctions } from './function-walks.ts';
-import { type ServerPrograms, withRunningServers } from './programs.ts';
-import { type ObservedProgram, refuseShiftedIndices, toObservedProgram } from './recorded-responses.ts';
-import { RECOVERS, Recovery } from './recovery.ts';
+import type { JudgedStep } from '../servers/system-judge.ts';
+import { type SteeringHooks, takeLiveWalks, type WalkResult } from '../servers/walks.ts';
+import { type Cluster, createClusterOf, listServersWith, type ServerMessage } from './cluster.ts';
+import { createLossyLinks } from './links.ts';
+import type { ServerPrograms } from './programs.ts';
+import { RaftRun } from './raft-run.ts';
+import { RaftServer } from './raft-server.ts';
+import { createEndings } from './recovery.ts';
 import { type ServerScenario, toReportedConfiguration, type WalkPlan } from './scenarios.ts';
 import { createSteering } from './styles.ts';
-import { createExternalRaftSystem } from './system.ts';
+import { createServerSystem } from './system.ts';
+
+export interface RaftWalkResult extends WalkResult<RaftServer> {
+  readonly cluster: Cluster;
+}
 
 /** Returns whether a scenario leaves room for the fair schedule of `recovers`. */
 export const canTestRecovery = ({ isUnbounded, timers, failedCalls }: ServerScenario): boolean =>
   isUnbounded === true && timers === Infinity && failedCalls === Infinity;
 
 /**
- * Starts the programs, takes walks through one scenario, and stops the programs.
+ * Starts a process or a function for each server, takes walks through a scenario without bounds, and stops the programs.
  *
  * @param stall the recorded end of the faults, whose servers must recover instead of randomly chosen ones
  */
-export function walkProcesses(
+export function walkServers(
   scenario: ServerScenario,
-  programs: ServerPrograms,
+  { commands: searchCommands, walkCommands, callOptions, walkThreads, onStall }: ServerPrograms,
   options: SimulationOptions,
   hooks: SteeringHooks = {},
   stall?: Counterexample['recovery'],
-): Promise<RaftWalkResult<ExternalRole>> {
-  return withRunningServers(programs, async (servers) => {
-    const roles = servers.getRoles(scenario);
-    const system = createExternalRaftSystem(scenario, roles);
-    const isSelected = options.properties?.includes(RECOVERS.name);
-    const cluster = createCluster(
-      system.actors.map(({ name }) => name),
-      roles,
+): Promise<RaftWalkResult> {
+  const { servers: names, crashes } = raftTopologyOf(scenario.configuration);
+  const { skipped, timers, failedCalls, compactions } = scenario;
+  const commands = walkCommands ?? searchCommands;
+  const programs = { commands, walkCommands, callOptions, walkThreads, onStall, skipped };
+  return withLiveServers(RaftServer, names, programs, async (roles) => {
+    const servers = new Map(roles.map((server) => [server.self.id, server]));
+    const cluster = createClusterOf(
+      names,
+      servers,
+      (step) => (step as JudgedStep<never, ServerMessage, never>).messages,
     );
-    const recovery =
-      canTestRecovery(scenario) && !scenario.skipsRecovery && isSelected !== false
-        ? new Recovery(cluster, isSelected === true, stall?.connected, scenario.wrapperGap)
-        : undefined;
-    const steer = scenario.isUnbounded ? (createSteering(cluster) as never) : undefined;
-    // The frame warns of a selected property that the report lacks.
-    const hasReads = system.properties.some(({ name }) => name === FRESH_READS.name);
-    const properties = options.properties?.filter((name) => hasReads || name !== FRESH_READS.name);
-    const { commands, walkCommands, callOptions, walkThreads } = programs;
-    const shared = {
-      commands,
-      walkCommands,
-      callOptions,
-      checkOptions: {},
-      ...withoutUndefined({ walkThreads }),
+    const isWanted = (property: { readonly name: string }) =>
+      isChecked(property, options.properties, skipped);
+    const whole = createServerSystem(scenario, cluster);
+    const judged = { ...whole, properties: whole.properties.filter(isWanted) };
+    const checksReads = isWanted(FRESH_READS) && listServersWith(cluster, 'reads').length > 0;
+    const system = {
+      ...judged,
+      properties: [WELL_BEHAVED, ...judged.properties, ...(checksReads ? [FRESH_READS] : [])],
+      coverageGoals: [...(judged.coverageGoals ?? []), ...(checksReads ? [ANSWERS_READ] : [])],
+      ...(roles[0]!.hello.orderedLinks && { links: createLossyLinks(names) }),
+    } as unknown as OpaqueSystem;
+    const bounds = Object.entries({ timer: timers, fail: failedCalls, compact: compactions });
+    const budgets = new Map(bounds.filter(([, bound]) => bound < Infinity));
+    const live = {
+      servers,
+      crashBudget: crashes,
+      checksReads,
+      description: cluster,
+      system: judged,
+      budgets,
     };
-    const report = await walkOnThreads(
+    const workerUrl = resolveWorkerScript(import.meta.url, 'raft-walk-worker').href;
+    const hasRecovery = canTestRecovery(scenario) && !scenario.skipsRecovery;
+    const taken = await takeLiveWalks(
       {
-        workerUrl: resolveWorkerScript(import.meta.url, 'raft-walk-worker').href,
-        scenario,
-        programs: shared,
+        subject: { workerUrl, scenario, programs },
+        system,
+        createRun: (onHang) => new RaftRun({ ...live, onHang }),
+        steer: createSteering(cluster),
+        endings: hasRecovery ? createEndings(cluster, stall?.connected, scenario.wrapperGap) : undefined,
+        repeatsOnlyViolations: walkCommands !== undefined,
       },
-      { ...options, ...withoutUndefined({ properties }), configuration: toReportedConfiguration(scenario) },
+      { ...options, configuration: toReportedConfiguration(scenario) },
       hooks,
-      recovery,
-      (walkOptions, walkHooks) =>
-        walkPrograms(
-          system,
-          roles,
-          walkOptions,
-          { steer, ending: recovery as never, ...walkHooks },
-          !walkCommands,
-        ),
     );
-    refuseShiftedIndices(roles);
-    return { report, system, roles, cluster };
+    return { ...taken, system, roles, cluster };
   });
 }
 
-/** Takes walks through processes or functions. Only the results that both have are returned. */
-export async function walkServers(
-  ...args: Parameters<typeof walkProcesses>
-): Promise<RaftWalkResult<ObservedProgram>> {
-  const [, programs] = args;
-  if (programs.callOptions.createServer) return await walkFunctions(...args);
-  const result = await walkProcesses(...args);
-  return { ...result, roles: result.roles.map(toObservedProgram) };
-}
+/** Shortening a run may cause findings that the reported run does not have. */
+export const listShownFindings = (
+  { findings }: { readonly findings: readonly Finding[] },
+  counterexample: Counterexample | undefined,
+): Finding[] => findings.filter(({ text }) => text === counterexample?.facts).slice(0, 1);
 
 /** The walks of one plan, which a time limit may interrupt and continue. */
 export class PlannedWalks {
   readonly plan: WalkPlan;
   /** The result of each stretch of walks. */
-  readonly results: WalkResult<ExternalRole>[] = [];
+  readonly results: RaftWalkResult[] = [];
   private readonly programs: ServerPrograms;
 
   constructor(plan: WalkPlan, programs: ServerPrograms) {
@@ -111,8 +118,13 @@ export class PlannedWalks {
     return this.walked >= this.plan.walks;
   }
 
-  get violation(): WalkResult<ExternalRole> | undefined {
-    return this.results.find(({ report }) => report.counterexample);
+  get violation(): RaftWalkResult | undefined {
+    return this.results.find(({ report }) => report.verdict === 'violated');
+  }
+
+  /** The run of the warning `no-recovery`. */
+  get stall(): Counterexample | undefined {
+    return this.results.map(({ report }) => report.counterexample).find((each) => each?.recovery?.doubt);
   }
 
   /** Takes the remaining walks, until `shouldPause` or the limits of the check end them. */
@@ -133,7 +145,9 @@ export class PlannedWalks {
       steps: MAX_PLANNED_STEPS,
     };
     const hooks = { firstWalk: this.walked, ...(shouldPause && { shouldPause }) };
-    this.results.push(await walkProcesses(plan.scenario, programs, options, hooks));
+    // The searches of the check go on after a stall, so its walks do too.
+    const onStall = programs.onStall === 'ignore' || this.stall ? 'ignore' : 'warn';
+    this.results.push(await walkServers(plan.scenario, { ...programs, onStall }, options, hooks));
   }
 }
 
@@ -151,8 +165,14 @@ export const listWalkedPrograms = (walks: readonly PlannedWalks[]): NonNullable<
   walks
     .flatMap(({ results }) => results)
     .flatMap(({ roles, report }) =>
-      roles.map((role) => ({
-        ...buildProgramReport(role, undefined),
-        findings: role.findings.filter(({ text }) => text === report.counterexample?.facts).slice(0, 1),
+      roles.map((server) => ({
+        role: server.name,
+        actors: [server.self.id],
+        command: server.options.command,
+        kind: server.hello.kind,
+        questions: server.callCount,
+        lines: server.callCount,
+        repeated: 0,
+        findings: listShownFindings(server, report.counterexample),
       })),
     );

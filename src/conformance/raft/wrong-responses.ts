@@ -3,12 +3,15 @@
  * one of the rules of Figure 2 of the Raft paper, as rules.ts states them. See docs/is-my-code-paxos.md.
  */
 
-import type { Counterexample, Report } from '../../../model-check/index.ts';
-import { eventToInput, type Input, inputKey, isBreak, type LocalState } from '../programs/local-state.ts';
+import type { Counterexample, CounterexampleStep, Report } from '../../../model-check/index.ts';
+import { eventToInput, type Input, inputKey, isBreak } from '../programs/local-state.ts';
+import type { StartedProgram } from '../programs/no-restart.ts';
 import type { ExternalRole } from '../programs/role.ts';
+import type { RaftServerState } from '../programs/server-state.ts';
 import { WELL_BEHAVED_PROPERTY } from '../programs/well-behaved.ts';
 import { quorumsOf } from './cluster.ts';
 import { isPrescribedMessage, parseStandardMessages } from './messages.ts';
+import type { RaftServer } from './raft-server.ts';
 import { serverStateOf } from './recorded-responses.ts';
 import { findRuleViolation, type ServerStep } from './rules.ts';
 import { showInput } from './show.ts';
@@ -17,24 +20,70 @@ import { toVectorStep } from './vector-format.ts';
 /** A wrong response as it appears in the field `guiltyAnswers` of a report. */
 type ReportedResponse = NonNullable<Report['guiltyAnswers']>['answers'][number];
 
+/** A step of a counterexample, with the whole response of its server. */
+interface ResponseStep extends Pick<CounterexampleStep, 'number' | 'event'> {
+  readonly before: RaftServerState;
+  readonly after: RaftServerState;
+  readonly sent: readonly unknown[];
+}
+
+/** Returns the steps of each server that a program plays, or undefined for a server that has given no valid response. */
+type ListSteps<Program> = (
+  program: Program,
+  steps: readonly CounterexampleStep[],
+) => (readonly [server: string, steps: ResponseStep[] | undefined])[];
+
+/** The steps of a search lack the messages that are lost or sent again, so this function reads the recorded responses. */
+export const listRecordedSteps: ListSteps<ExternalRole> = (role, steps) =>
+  role.actors.map((actor) => {
+    const own: ResponseStep[] = [];
+    let localState = role.getInitialState(actor);
+    for (const { number, event } of steps.filter((step) => step.actor === actor && !isBreak(step))) {
+      const result = localState.transitions.get(inputKey(eventToInput(event as never)))?.result;
+      if (result?.kind !== 'valid') return [actor, undefined];
+      const { nextState, response } = result;
+      own.push({
+        number,
+        event,
+        before: serverStateOf(localState),
+        after: serverStateOf(nextState),
+        sent: response.send,
+      });
+      localState = nextState;
+    }
+    return [actor, own];
+  });
+
+export const listWalkedSteps: ListSteps<RaftServer> = ({ self: { id }, initial }, steps) => {
+  const own: ResponseStep[] = [];
+  for (const { number, event, sent, changed } of steps.filter(({ actor }) => actor === id)) {
+    const before = own.at(-1)?.after ?? initial;
+    const after = { ...before, ...Object.fromEntries(changed.map(({ field, to }) => [field, to])) };
+    own.push({ number, event, before, after, sent });
+  }
+  return [[id, own]];
+};
+
 /**
  * Returns all wrong responses of a counterexample, not a minimal set. No further search is needed to show that
  * together they violate the property, since the counterexample is such a run. There is no result if no response is
  * wrong, or if any step cannot be judged.
  */
-export function findWrongServerResponses(
+export function findWrongServerResponses<Program extends StartedProgram>(
   counterexample: Counterexample | undefined,
-  roles: readonly ExternalRole[],
+  programs: readonly Program[],
+  listSteps: ListSteps<Program>,
 ): Pick<Report, 'guiltyAnswers'> {
   // A violation of `well-behaved` is a finding, such as a crashed program, and not a mistake in the
   // algorithm. The rules forbid no idleness, so they cannot explain a stall.
   if (!counterexample || counterexample.property === WELL_BEHAVED_PROPERTY || counterexample.recovery)
     return {};
 
-  const initialStates = roles.flatMap((role) => role.actors.map((actor) => role.getInitialState(actor)));
-  const servers = initialStates.map(({ actor }) => actor).sort();
-  const responsesByServer = initialStates.map((initial) =>
-    findWrongResponsesOfServer(initial, counterexample, servers, quorumsOf(roles[0], servers.length).commit),
+  const stepsByServer = programs.flatMap((program) => listSteps(program, counterexample.steps));
+  const servers = stepsByServer.map(([actor]) => actor).sort();
+  const { commit } = quorumsOf(programs[0], servers.length);
+  const responsesByServer = stepsByServer.map(
+    ([actor, steps]) => steps && findWrongResponsesOfServer(actor, steps, servers, commit),
   );
   const responses = responsesByServer
     .flatMap((serverResponses) => serverResponses ?? [])
@@ -54,48 +103,32 @@ function describeInput(input: Input): string {
 const FIGURE_2_EVENTS: readonly string[] = ['time-out', 'command', 'receive', 'crash'];
 
 /**
- * Follows one server through the counterexample, using the responses that the search has recorded, and
- * returns the responses that violate a rule. Returns undefined if a step cannot be judged, because it has no
- * valid recorded response, a received message lacks the fields of Figure 2 (see messages.ts), a crash
- * undoes a write, or the step uses an optional capability.
+ * Returns the responses of one server that violate a rule. Returns undefined if a step cannot be judged, because a
+ * received message lacks the fields of Figure 2 (see messages.ts), a crash undoes a write, or the step uses an optional
+ * capability.
  */
 function findWrongResponsesOfServer(
-  initial: LocalState,
-  counterexample: Counterexample,
+  actor: string,
+  responseSteps: readonly ResponseStep[],
   servers: string[],
   commitQuorum: number,
 ): ReportedResponse[] | undefined {
-  const { actor } = initial;
   const wrongResponses: ReportedResponse[] = [];
   const earlierInputs: Input[] = [];
   const steps: ServerStep[] = [];
-  let localState = initial;
   let restartNote = '';
 
-  for (const { event, number: stepNumber } of counterexample.steps.filter(
-    (step) => step.actor === actor && !isBreak(step),
-  )) {
+  for (const { event, number: stepNumber, before, after, sent: allSent } of responseSteps) {
     const input = eventToInput(event as never);
-    const result = localState.transitions.get(inputKey(input))?.result;
     const isReceipt = input !== 'restart' && input.type === 'receive';
     const [received] = isReceipt ? parseStandardMessages([input.message]) : [];
     // Only a crash event has the field `lost`, which says that the crash undid the last write.
-    if (result?.kind !== 'valid' || (isReceipt && !received) || Object(event).lost) return undefined;
-    if (
-      !FIGURE_2_EVENTS.includes(Object(event).type) ||
-      Object(serverStateOf(result.nextState)).snapshot?.index > 0
-    )
-      return undefined;
+    if ((isReceipt && !received) || Object(event).lost) return undefined;
+    if (!FIGURE_2_EVENTS.includes(Object(event).type) || Object(after).snapshot?.index > 0) return undefined;
 
     // Only vote requests, granted votes and successful responses to appends are judged.
-    const sent = parseStandardMessages(result.response.send).filter(isPrescribedMessage);
-    steps.push({
-      before: serverStateOf(localState),
-      after: serverStateOf(result.nextState),
-      isRestart: input === 'restart',
-      received,
-      sent,
-    });
+    const sent = parseStandardMessages(allSent).filter(isPrescribedMessage);
+    steps.push({ before, after, isRestart: input === 'restart', received, sent });
 
     const violation = findRuleViolation(steps, servers.length, commitQuorum);
     if (violation) {
@@ -123,7 +156,6 @@ function findWrongResponsesOfServer(
 
     if (input === 'restart') restartNote = `has restarted in step ${stepNumber}, and now `;
     earlierInputs.push(input);
-    localState = result.nextState;
   }
   return wrongResponses;
 }

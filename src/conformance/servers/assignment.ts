@@ -1,6 +1,10 @@
 import { InputError, previewValue } from '../../support/input-error.ts';
 import { assignActors } from '../../systems/assignment.ts';
+import type { CallOptions } from '../programs/limits.ts';
 import type { StartedProgram } from '../programs/no-restart.ts';
+
+/** Names the option or the argument that has given the server, for errors. */
+export const nameServerOption = ({ flag = '--server' }: Pick<CallOptions, 'flag'>): string => flag;
 
 /**
  * Returns the servers that each command line plays.
@@ -10,12 +14,13 @@ import type { StartedProgram } from '../programs/no-restart.ts';
 export function assignServers(
   commands: readonly string[],
   servers: readonly string[],
+  option: string,
 ): Map<string, string[]> {
-  const serversByCommand = assignActors('--server', commands, servers);
+  const serversByCommand = assignActors(option, commands, servers);
   const unassigned = servers.filter((id) => ![...serversByCommand.values()].flat().includes(id));
   if (unassigned.length > 0)
     throw new InputError(
-      `--server: ${previewValue(commands[0])}: expected a program for ${unassigned.join(', ')}, too: the built-in server cannot stand in, because your servers use their own message format`,
+      `${option}: ${previewValue(commands[0])}: expected a program for ${unassigned.join(', ')}, too: the built-in server cannot stand in, because your servers use their own message format`,
     );
   return serversByCommand;
 }

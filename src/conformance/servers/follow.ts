@@ -19,12 +19,10 @@ type Run = SteeredRun<unknown, Envelope, unknown>;
  * After the faults of a stall, the kind's own schedule takes over again.
  *
  * @param walk takes the walks of the kind with the given hooks
- * @param isShortened whether to shorten the run that is found
  */
 export async function followSteps(
   counterexample: Counterexample,
   walk: (signal: AbortSignal, hooks: SteeringHooks) => Promise<SampleResult>,
-  isShortened = false,
 ): Promise<Replay & SampleResult> {
   let followed = { steps: [] as CounterexampleStep[], differences: new Differences() };
   const steer = async (run: Run) => {
@@ -32,12 +30,13 @@ export async function followSteps(
     followed = { steps: run.describeSteps(run.length), differences };
     return true;
   };
+  // The abort keeps the run from being shortened.
   const finished = new AbortController();
-  const onWalk = () => (isShortened ? undefined : finished.abort());
+  const onWalk = () => finished.abort();
   const result = await walk(finished.signal, {
     steer,
     onWalk,
-    ...(!counterexample.recovery && { ending: undefined }),
+    skipsEnding: !counterexample.recovery,
   });
   const replayed = result.report.counterexample;
   return { ...result, ...followed, steps: replayed?.steps ?? followed.steps, replayed };

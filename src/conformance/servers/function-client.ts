@@ -35,6 +35,8 @@ export class FunctionClient extends ResponseReader {
   /** Rejects the call that is waiting for its promise. */
   private rejectPending: ((error: unknown) => void) | undefined;
   private pendingTicks = 0;
+  /** The fields of the latest response that the next one is likely to repeat. */
+  private reusable: object = {};
 
   constructor(servers: readonly string[], createServer: CreateServer, options: CallOptions) {
     super('server', servers);
@@ -50,7 +52,7 @@ export class FunctionClient extends ResponseReader {
     return line;
   }
 
-  callOnce(call: Call): Promise<JsonLine> {
+  callOnce(call: Call): JsonLine | Promise<JsonLine> {
     const isUsable = this.isOpen && !(call.type === 'reset' && this.hello.freshProcess);
     return isUsable ? this.exchange(call) : this.open().then(() => this.exchange(call));
   }
@@ -61,7 +63,7 @@ export class FunctionClient extends ResponseReader {
     this.watchdog = undefined;
   }
 
-  private async exchange(call: Call): Promise<JsonLine> {
+  private exchange(call: Call): JsonLine | Promise<JsonLine> {
     let response: unknown;
     try {
       this.respond ??= this.createServer();
@@ -71,25 +73,36 @@ export class FunctionClient extends ResponseReader {
           `returns ${inspect(this.respond)}: expected the function respond`,
         );
       response = this.respond(copyJson(call) as never);
-      if (typeof Object(response).then === 'function')
-        response = await this.watch(response as Promise<unknown>);
     } catch (error) {
-      this.isOpen = false;
-      if (error instanceof ProgramError) throw error;
-      this.options.onException?.(error);
-      const text = Object(error).stack ? String(error) : inspect(error);
-      throw new ProgramError('death', `throws ${text}`, /* callIndex */ 0, error);
+      this.fail(error);
     }
+    if (typeof Object(response).then !== 'function') return this.toLine(response);
+    return this.watch(response as Promise<unknown>).then(this.toLine, this.fail);
+  }
+
+  private readonly fail = (error: unknown): never => {
+    this.isOpen = false;
+    if (error instanceof ProgramError) throw error;
+    this.options.onException?.(error);
+    const text = Object(error).stack ? String(error) : inspect(error);
+    throw new ProgramError('death', `throws ${text}`, /* callIndex */ 0, error);
+  };
+
+  private readonly toLine = (response: unknown): JsonLine => {
     if (typeof response !== 'object' || response === null || Array.isArray(response))
       throw new ProgramError('malformed', `returns ${inspect(response)}: expected a response object`);
     try {
+      const copy = copyJson(response, this.reusable) as Record<string, unknown>;
+      const { state, decided, timers } = copy;
+      this.reusable = { state, decided, timers, id: 0 };
       // A function needs no ids, but the schemas of the responses have one.
-      return new ReturnedValue(Object.assign(copyJson(response) as object, { id: 0 }));
+      copy['id'] = 0;
+      return new ReturnedValue(copy);
     } catch (error) {
       if (!(error instanceof NotJsonError)) throw error;
       throw new ProgramError('malformed', `returns a response that is not JSON: ${error.describe()}`);
     }
-  }
+  };
 
   /** One interval watches all calls, because a timer for each would take longer than most calls. */
   private watch(response: Promise<unknown>): Promise<unknown> {

@@ -1,7 +1,5 @@
-/** What the checks of reads share. A server that announces `reads` gets the event `read`, and answers in `reads`. */ import type {
-  SimulationReport,
-  Warning,
-} from '../../../model-check/internal.ts';
+/** What the checks of reads share. A server that announces `reads` gets the event `read`, and answers in `reads`. */
+import type { SimulationReport, Warning } from '../../../model-check/internal.ts';
 
 export interface ReadEvent {
   readonly type: 'read';
@@ -14,6 +12,12 @@ export const createRead = (server: string, earlierCount: number): ReadEvent => (
   id: `${server}r${earlierCount + 1}`,
 });
 
+/** Witnesses notice a stale read so soon that most walks after the opening ones can spend their steps on other faults. */
+const LATER_WALKS_PER_READING_WALK = 5;
+
+export const isReadingWalk = (walk: number, isOpening: boolean): boolean =>
+  isOpening || walk % LATER_WALKS_PER_READING_WALK === 0;
+
 export const FRESH_READS = {
   name: 'fresh-reads',
   kind: 'requirement',
@@ -22,9 +26,6 @@ export const FRESH_READS = {
 
 /** A server that announces reads and answers none would satisfy `fresh-reads` vacuously. */
 export const ANSWERS_READ = { name: 'answers-read', statement: 'A read is answered.' } as const;
-
-export const describeUnknownRead = (id: string): string =>
-  `answers the read ${JSON.stringify(id)}, which nobody has requested`;
 
 /** @param reports the reports of all walks of a check, which have the goal only if they check reads */
 export function warnOfUnansweredReads(reports: readonly SimulationReport[]): Warning[] {

@@ -114,9 +114,7 @@ export class SwarmNetwork<M, E> {
       for (let to = 0; to < size; to++) {
         const link = this.linkOf({ from, to });
         isPaused[link] =
-          rates.cut === 'links'
-            ? from !== to && random.nextChance(CHANCES.pausesLink)
-            : isCutOff[from] !== isCutOff[to];
+          rates.cut === 'links' ? random.nextChance(CHANCES.pausesLink) : isCutOff[from] !== isCutOff[to];
         catchesUp[link] = !isPaused[link] && random.nextChance(rates.catchesUp);
       }
     const { held, ready } = this;

@@ -1,10 +1,10 @@
-/** What a swarm walk draws before its first step. A fault that one bug needs hides another, so no two walks are alike. */
-import type { RandomStream } from '../../../model-check/internal.ts';
+/** What a swarm walk draws before its first step. */
+import type { Drawn } from './rates.ts';
 
 const repeat = <T>(count: number, value: T): T[] => Array<T>(count).fill(value);
 
 /** A walk draws one value from each list. Fractions are probabilities, and a delivery has the weight 1. */
-const RATES = {
+export const SWARM_RATES = {
   steps: [...repeat(40, 100), ...repeat(12, 250), ...repeat(3, 600), 2000],
   /** The weight of a timeout. With the low weights, time passes only when no message is on its way. */
   timeoutWeight: [0.0003, 0.0003, 0.01],
@@ -56,9 +56,4 @@ const RATES = {
   readsAtRival: [0.3, 0.9],
 } as const;
 
-export type SwarmRates = { readonly [Name in keyof typeof RATES]: (typeof RATES)[Name][number] };
-
-export function drawSwarmRates(random: RandomStream): SwarmRates {
-  const entries = Object.entries<readonly unknown[]>(RATES);
-  return Object.fromEntries(entries.map(([name, values]) => [name, random.pick(values)])) as SwarmRates;
-}
+export type SwarmRates = Drawn<typeof SWARM_RATES>;

@@ -6,13 +6,16 @@
 import type { Envelope, RandomStream, SteeredRun, StepEvent } from '../../../model-check/internal.ts';
 import { getOrAdd } from '../../support/collections.ts';
 import type { AnyServerEvent } from './live-server.ts';
+import { drawRates } from './rates.ts';
 import { kindOf, type Letter, SwarmNetwork } from './swarm-network.ts';
-import { drawSwarmRates, type SwarmRates } from './swarm-rates.ts';
+import { SWARM_RATES, type SwarmRates } from './swarm-rates.ts';
 import { SwarmTimer } from './swarm-timers.ts';
 
 /** The little that a swarm walk knows about a kind of server. */
 export interface SwarmGuide<S> {
   readonly hasOrderedLinks: boolean;
+  /** Whether this walk gives the servers reads. */
+  readonly hasReads: boolean;
   /** The timers that are known to stand for pending work. The walk guesses the others. */
   readonly workTimers?: readonly string[];
   /** Returns null if the server does not say whether it leads. */
@@ -104,13 +107,12 @@ class Swarm<S, M extends Envelope, E extends AnyServerEvent> {
   private latest: Member<M, E>;
   /** The server that had the latest timeout or command. */
   private initiator: Member<M, E> | undefined;
-  private hasReads = false;
 
   constructor(run: SteeredRun<S, M, E>, random: RandomStream, guide: SwarmGuide<S>) {
     this.run = run;
     this.random = random;
     this.guide = guide;
-    this.rates = drawSwarmRates(random);
+    this.rates = drawRates(random, SWARM_RATES);
     this.members = run.actors.map(({ name }, index) => ({
       name,
       index,
@@ -142,7 +144,10 @@ class Swarm<S, M extends Envelope, E extends AnyServerEvent> {
   }
 
   findEvent({ member, event }: Choice<M, E>): StepEvent<M, E> | undefined {
-    if (event === 'crash') return { type: 'crash', actors: [member.name] };
+    if (event === 'crash') {
+      const crashes = this.run.listOwnEvents(member.name).filter(({ type }) => type === 'crash');
+      return crashes.length > 1 ? this.random.pick(crashes) : crashes[0];
+    }
     return event === 'read' ? member.options.find((each) => each.event.type === 'read')?.event : event;
   }
 
@@ -170,12 +175,12 @@ class Swarm<S, M extends Envelope, E extends AnyServerEvent> {
     this.dispatch(choice, firstSend, /* isOwnInitiative */ event !== undefined && !isCrash);
     if (guide.countDecisions(state) > this.decisionCount) {
       this.decisionCount = guide.countDecisions(state);
-      for (const other of this.hasReads ? this.members : [])
+      for (const other of guide.hasReads ? this.members : [])
         if (other !== member && other.leads !== false && random.nextChance(rates.readsAtRival))
           this.plan(other, 'read');
       if (random.nextChance(rates.rewiresAtDecision)) this.upsetAfterDecision();
     }
-    if (this.hasReads && random.nextChance(isElected ? rates.readsAtNewLeader : rates.readsAfterStep))
+    if (guide.hasReads && random.nextChance(isElected ? rates.readsAtNewLeader : rates.readsAfterStep))
       this.plan(member, 'read');
     if (member.restartsAgain && random.nextChance(CHANCES.restartsNow)) {
       member.restartsAgain = false;
@@ -189,8 +194,7 @@ class Swarm<S, M extends Envelope, E extends AnyServerEvent> {
     member.leads = this.guide.leads(this.run.stateOf(member.name));
     member.options = [];
     for (const event of this.run.listOwnEvents(member.name)) {
-      if (event.type === 'crash') continue;
-      this.hasReads ||= event.type === 'read';
+      if (event.type === 'crash' || (event.type === 'read' && !this.guide.hasReads)) continue;
       const timer = REQUEST_TYPES.includes(event.type) ? undefined : this.findTimer(event, mayListWork);
       member.options.push({ event, timer });
     }

@@ -2,10 +2,11 @@
  * Checks the properties and coverage goals of a system along one live run. The model checker would tabulate every
  * state, which takes longer than a step of a function, and walks seldom meet a state twice.
  */
-import type { Envelope, Fact, Local, LocalStep, System } from '../../../model-check/index.ts';
-import { canonical, isSameJson } from '../../../model-check/internal.ts';
+import type { CoverageGoal, Envelope, Fact, Local, LocalStep, System } from '../../../model-check/index.ts';
+import { canonical } from '../../../model-check/internal.ts';
 import { getOrAdd } from '../../support/collections.ts';
 import type { Violation } from './live-run.ts';
+import type { AnyServerEvent } from './live-server.ts';
 
 type JudgedSystem<S, M extends Envelope, E> = Pick<
   System<S, M, E>,
@@ -68,49 +69,71 @@ export interface JudgedStep<S, M, E> extends LocalStep<S, M, E> {
   readonly messages: readonly M[];
 }
 
-interface FactValue {
+interface FactValue<S, M> {
+  readonly fact: Fact<S, M>;
   readonly views: unknown[];
-  /** The local state from which each view was computed. */
-  readonly sources: unknown[];
-  value: unknown;
-  /** The latest steps in which the fact was brought up to date, and in which it changed. */
-  checkedAt: number;
-  changedAt: number;
+  /** Undefined until the views have been combined. */
+  value: { readonly combined: unknown } | undefined;
+  /** The clauses and goals that read the fact, and are not settled yet. */
+  readers: Reader<S, M>[];
+}
+
+/** A clause or a coverage goal. */
+interface Reader<S, M> {
+  readonly facts: readonly FactValue<S, M>[];
+  /** Whether a fact has changed since the reader was last evaluated. */
+  isDue: boolean;
 }
 
 export class SystemJudge<S, M extends Envelope, E> {
   private readonly system: JudgedSystem<S, M, E>;
-  /** The actors and the observers, whose records appear as states. */
-  private readonly locals = new Map<string, LiveLocal<S, M>>();
-  private readonly facts = new Map<Fact<S, M>, FactValue>();
-  private stepCount = 0;
+  /** The actors and the observers, whose records appear as states, each with the facts that read it. */
+  private readonly sources = new Map<string, { local: LiveLocal<S, M>; readonly facts: FactValue<S, M>[] }>();
+  private readonly facts = new Map<Fact<S, M>, FactValue<S, M>>();
+  /** The readers of each property's clauses, and of each goal. */
+  private readonly clauseReaders: readonly (readonly Reader<S, M>[])[];
+  private openGoals: { readonly goal: CoverageGoal<S, M, E>; readonly reader: Reader<S, M> | undefined }[];
 
   constructor(system: JudgedSystem<S, M, E>, initialStates: Iterable<readonly [string, S]>) {
     this.system = system;
-    for (const [name, state] of initialStates) this.locals.set(name, new LiveLocal(state));
-    for (const { name, initial } of system.observers ?? [])
-      this.locals.set(name, new LiveLocal(initial as S));
+    const records = (system.observers ?? []).map(({ name, initial }) => [name, initial as S] as const);
+    for (const [name, state] of [...initialStates, ...records])
+      this.sources.set(name, { local: new LiveLocal(state), facts: [] });
+    this.clauseReaders = system.properties.map(({ clauses = [] }) =>
+      clauses.map(({ facts }) => this.addReader(facts)),
+    );
+    this.openGoals = (system.coverageGoals ?? []).map((goal) => ({
+      goal,
+      reader: goal.state && this.addReader(goal.state.facts),
+    }));
   }
 
   /** Moves an actor and the observers on, and returns the step as the system's functions read it. */
   advance(
-    { actor, role, event, rule }: Pick<LocalStep<S, M, E>, 'actor' | 'role' | 'event' | 'rule'>,
+    actor: string,
+    event: LocalStep<S, M, E>['event'],
     state: S,
     messages: readonly M[],
   ): JudgedStep<S, M, E> {
-    const { locals } = this;
-    const before = locals.get(actor)!;
+    const before = this.sources.get(actor)!.local;
     for (const message of messages) before.outbox.messages.push(message);
     const after = new LiveLocal(state, before.outbox);
-    const step = { actor, role, event, rule, before, after, messages };
-    locals.set(actor, after);
-    this.stepCount += 1;
+    const step = {
+      actor,
+      role: 'server',
+      event,
+      rule: (event as AnyServerEvent).type,
+      before,
+      after,
+      messages,
+    };
+    this.update(actor, after);
     for (const observer of this.system.observers ?? []) {
       const label = observer.label(step);
       if (label === undefined) continue;
-      const record = locals.get(observer.name)!;
-      const next = observer.observe(record.state, label) as S;
-      if (next !== record.state) locals.set(observer.name, new LiveLocal(next, record.outbox));
+      const { state: record, outbox } = this.sources.get(observer.name)!.local;
+      const next = observer.observe(record, label) as S;
+      if (next !== record) this.update(observer.name, new LiveLocal(next, outbox));
     }
     return step;
   }
@@ -121,48 +144,61 @@ export class SystemJudge<S, M extends Envelope, E> {
     violated: Violation[],
     reached: Set<{ readonly name: string }>,
   ): void {
-    for (const property of this.system.properties) {
+    const { properties } = this.system;
+    for (let index = 0; index < properties.length; index++) {
+      const property = properties[index]!;
+      const readers = this.clauseReaders[index]!;
       let facts = step && property.step?.(step);
-      for (const clause of property.clauses ?? []) {
-        const values = this.readIfChanged(clause.facts);
-        if (values) facts ??= clause.check(...values);
-      }
-      const { name, kind, statement } = property;
-      if (facts !== undefined) violated.push({ name, kind, statement, facts });
+      for (let clause = 0; clause < readers.length; clause++)
+        if (readers[clause]!.isDue) facts ??= property.clauses![clause]!.check(...read(readers[clause]!));
+      if (facts !== undefined)
+        violated.push({ name: property.name, kind: property.kind, statement: property.statement, facts });
     }
-    for (const goal of this.system.coverageGoals ?? []) {
-      if (reached.has(goal)) continue;
-      const values = goal.state && this.readIfChanged(goal.state.facts);
-      if ((values && goal.state?.holds(...values)) || (step && goal.step?.(step))) reached.add(goal);
+    for (const open of this.openGoals) {
+      const { goal, reader } = open;
+      const isReached = (reader?.isDue && goal.state!.holds(...read(reader))) || (step && goal.step?.(step));
+      if (!isReached) continue;
+      reached.add(goal);
+      this.openGoals = this.openGoals.filter((other) => other !== open);
+      for (const fact of reader?.facts ?? []) fact.readers = fact.readers.filter((other) => other !== reader);
     }
   }
 
-  /** Returns the values of some facts, unless all are the same as before the latest step. */
-  private readIfChanged(facts: readonly Fact<S, M>[]): unknown[] | undefined {
-    let hasChanged = false;
-    for (const fact of facts) if (this.update(fact).changedAt === this.stepCount) hasChanged = true;
-    return hasChanged ? facts.map((fact) => this.facts.get(fact)!.value) : undefined;
+  private addReader(facts: readonly Fact<S, M>[]): Reader<S, M> {
+    const reader = { facts: facts.map((fact) => getOrAdd(this.facts, fact, this.addFact)), isDue: true };
+    for (const { readers } of reader.facts) readers.push(reader);
+    return reader;
   }
 
-  private update(fact: Fact<S, M>): FactValue {
-    const { stepCount } = this;
-    let known = this.facts.get(fact);
-    if (!known) {
-      known = { views: [], sources: [], value: undefined, checkedAt: -1, changedAt: stepCount };
-      this.facts.set(fact, known);
-    }
-    if (known.checkedAt === stepCount) return known;
-    known.checkedAt = stepCount;
-    for (let index = 0; index < fact.of.length; index++) {
-      const local = this.locals.get(fact.of[index]!)!;
-      if (local === known.sources[index]) continue;
-      known.sources[index] = local;
-      const view = fact.view(local, fact.of[index]!);
-      if (index < known.views.length && isSameJson(view, known.views[index])) continue;
-      known.views[index] = view;
-      known.changedAt = stepCount;
-    }
-    if (known.changedAt === stepCount) known.value = fact.combine([...known.views]);
+  private readonly addFact = (fact: Fact<S, M>): FactValue<S, M> => {
+    const views = fact.of.map((name) => fact.view(this.sources.get(name)!.local, name));
+    const known = { fact, views, value: undefined, readers: [] };
+    for (const name of fact.of) this.sources.get(name)!.facts.push(known);
     return known;
+  };
+
+  private update(name: string, local: LiveLocal<S, M>): void {
+    const source = this.sources.get(name)!;
+    source.local = local;
+    for (const known of source.facts) {
+      const { fact, views, readers } = known;
+      if (readers.length === 0) continue;
+      const index = fact.of.indexOf(name);
+      const view = fact.view(local, name);
+      // The views of servers are the same objects for as long as nothing changes. An equal copy would only cost time.
+      if (view === views[index]) continue;
+      views[index] = view;
+      known.value = undefined;
+      for (const reader of readers) reader.isDue = true;
+    }
   }
+}
+
+/** Returns the current values of a reader's facts. */
+function read<S, M>(reader: Reader<S, M>): unknown[] {
+  reader.isDue = false;
+  return reader.facts.map((known) => {
+    known.value ??= { combined: known.fact.combine([...known.views]) };
+    return known.value.combined;
+  });
 }

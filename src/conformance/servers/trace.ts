@@ -7,8 +7,7 @@ import { withoutUndefined } from '../../support/collections.ts';
 import { isBreak } from '../programs/local-state.ts';
 import type { Call } from '../programs/protocol.ts';
 import { type JsonLine, ProgramError } from '../programs/protocol-client.ts';
-import type { ProgramOptions } from '../programs/role.ts';
-import { type AnyServerEvent, LiveServer, withLiveServers } from './live-server.ts';
+import { type AnyServerEvent, LiveServer, NO_OUTPUT, type Output, withLiveServers } from './live-server.ts';
 import type { WalkedPrograms } from './walks.ts';
 
 export interface TracedStep {
@@ -26,7 +25,7 @@ export interface Trace {
   readonly steps: readonly TracedStep[];
 }
 
-export interface TraceOptions extends Pick<ProgramOptions, 'adaptedProtocol'> {
+export interface TraceOptions {
   /** Returns what the servers have printed since the last call. By default, that is their standard error. */
   readonly readOutput?: () => string;
 }
@@ -36,13 +35,11 @@ class TracedServer extends LiveServer<readonly unknown[]> {
   /** The messages in the latest response. */
   observed: readonly unknown[] = [];
 
-  protected checkHello(): void {}
-
-  protected absorb(_: Call, line: JsonLine): [] {
+  protected absorb(_: Call, line: JsonLine): Output {
     // This waits for what the server has written before its response.
     line.readStderr?.();
     this.observed = Object(line.value).send ?? [];
-    return [];
+    return NO_OUTPUT;
   }
 }
 
@@ -50,7 +47,7 @@ export function traceServers(
   { commands, callOptions }: WalkedPrograms,
   names: readonly string[],
   steps: readonly CounterexampleStep[],
-  { readOutput, ...protocol }: TraceOptions = {},
+  { readOutput }: TraceOptions = {},
 ): Promise<Trace> {
   const stderr: string[] = [];
   const readLines = () => {
@@ -59,7 +56,7 @@ export function traceServers(
   };
   const programs = {
     commands,
-    callOptions: { ...callOptions, ...protocol, onStderr: (text: string) => stderr.push(text) },
+    callOptions: { ...callOptions, onStderr: (text: string) => stderr.push(text) },
   };
   return withLiveServers(TracedServer, names, programs, async (servers) => {
     const start = readLines();

@@ -13,6 +13,7 @@ import type {
   Warning,
 } from '../../../model-check/internal.ts';
 import { withoutUndefined } from '../../support/collections.ts';
+import type { CallOptions } from '../programs/limits.ts';
 import type { SampleResult } from '../programs/plan/report.ts';
 import { REAL_TIMER_ADVICE } from '../programs/timer-advice.ts';
 
@@ -21,6 +22,12 @@ export interface WalkThreads {
   readonly count: number;
   /** How long the remaining walks must be expected to take, for the further threads to start. */
   readonly minSeconds: number;
+}
+
+export interface ThreadedPrograms {
+  readonly callOptions: CallOptions;
+  /** The threads that take walks by episodes. By default there is one. */
+  readonly walkThreads?: WalkThreads | undefined;
 }
 
 /** What a worker needs for its walks. It must be plain data. */
@@ -50,9 +57,26 @@ const warnOfUnrepeatedWalk = ({ walk, facts }: WorkerViolation): Warning => ({
   text: `walk ${walk} went wrong once, but not when it was repeated: ${facts}. Either the server is not deterministic, or its processes share a file or a port, and need --workers 1. ${REAL_TIMER_ADVICE}`,
 });
 
-export class WalkPool {
+/**
+ * Calls `use` with the function through which other threads take walks. The threads get no callbacks of the programs.
+ *
+ * @returns the result of `use`, and the warnings that apply if the main thread has found nothing
+ */
+export async function takeOnThreads<T>(
+  { programs, ...subject }: WalkSubject<ThreadedPrograms>,
+  options: SimulationOptions,
+  use: (takeElsewhere: NonNullable<SamplingHooks['takeElsewhere']>) => Promise<T>,
+): Promise<[T, Warning[]]> {
+  const { walkThreads, callOptions, ...data } = programs;
+  const { onStderr: _, status: __, onWarning: ___, ...limits } = callOptions;
+  const pool = new WalkPool({ ...subject, programs: { ...data, callOptions: limits } }, options, walkThreads);
+  const result = await use((walk) => pool.take(walk)).finally(() => pool.stop());
+  return [result, pool.violation ? [warnOfUnrepeatedWalk(pool.violation)] : []];
+}
+
+class WalkPool {
   /** The violation of a walk that the main thread was then told to repeat. */
-  private violation: WorkerViolation | undefined;
+  violation: WorkerViolation | undefined;
   private readonly job: WalkJob;
   private readonly threads: WalkThreads;
   private readonly startedAtMs = performance.now();
@@ -71,11 +95,6 @@ export class WalkPool {
     const options = { ...withoutUndefined({ properties, seed, walks, steps }), shard, episodes: true };
     this.job = { ...subject, options };
     this.threads = threads;
-  }
-
-  /** The warning to give if the main thread has found no violation. */
-  get warning(): Warning | undefined {
-    return this.violation && warnOfUnrepeatedWalk(this.violation);
   }
 
   /** Returns a walk that a worker has taken, or undefined if the caller must take the walk. */

@@ -18,11 +18,14 @@ async function recoverFromBacklog(maxCommands: number) {
       return isDropped ? { timers: ['election'] } : respond(call);
     };
   };
+  const found = new AbortController();
   const { report } = await walkCluster(
     3,
     { commands: ['a function'], callOptions: { ...callOptions, createServer } },
-    { episodes: true, walks: 1 },
+    { episodes: true, walks: 1, signal: found.signal },
     {
+      // Shortening the stall would take most of the time.
+      onWalk: () => found.abort(),
       async steer(run) {
         for (const [name, letter] of Object.entries({ s1: 'a', s2: 'b', s3: 'c' }))
           for (let count = 1; count <= BACKLOG; count++)

@@ -71,11 +71,11 @@ test('an accepted sample is never said to hold, and is no error in JUnit', async
 });
 
 test('a sample passes only if it is accepted, is finished, and has a decision', async () => {
-  expect(await check(dictator(), SMALL)).toMatchObject({
+  expect(await check(dictator(), `${SMALL} ${ACCEPTED_OF_DICTATOR}`)).toMatchObject({
     status: 3,
     stdout: expect.stringContaining('add --accept-sampled'),
   });
-  expect((await sample(dictator(), '--walks 1M --time-limit 1s')).status).toBe(3);
+  expect((await sample(dictator(), `--walks 1M --time-limit 1s ${ACCEPTED_OF_DICTATOR}`)).status).toBe(3);
   expect(await sample(dictator('idle'))).toMatchObject({
     status: 3,
     warnings: expect.arrayContaining(['unreached-goal']),

@@ -1,6 +1,5 @@
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { ServerAdapter } from '../../../src/conformance/log-servers/adapter.ts';
 import { LEMMAS } from '../../../src/conformance/log-servers/lemmas.ts';
 import { addVotes, type Ballot, compareBallots } from '../../../src/conformance/log-servers/votes.ts';
 
@@ -17,17 +16,6 @@ test('a vote that is reported again is not new, and an overwritten vote stays', 
   expect(addVotes(known, [[0, [1, 's1'], ['a1', 'b1']]])).toBe(known);
   expect(addVotes(known, [[0, [2, 's1'], null]])[0]).toHaveLength(2);
   expect(known[0]).toHaveLength(1);
-});
-
-test('votes add nothing to the states of a search', () => {
-  const translate = (fields: object) => {
-    const lines = [{ number: 1, text: JSON.stringify({ id: 1, state: 0, ...fields }) }];
-    return new ServerAdapter({ exchange: () => ({ lines }), async stop() {} }).exchange([
-      '{"id":1,"type":"reset"}',
-    ]);
-  };
-  expect(translate({ votes: [[0, 1, 'a1']] })).toEqual(translate({}));
-  expect(translate({ decided: [[0, 'a1']] })).not.toEqual(translate({}));
 });
 
 test('the lemmas agree with their definitions by quorums', async () => {

@@ -74,8 +74,8 @@ test('a bound keeps the crashes, and the random walk can be drawn and exported',
   expect(JSON.parse(readFileSync(vector, 'utf8')).steps.at(-1).send[0].accepted.value).toBe('');
 });
 
-test('a lock file does not hide a mistake that only the random walks find', python, async () => {
-  const options = ['--acceptors', '2', '--walks', '100', '--lock', join(temporaryFolder(), 'lock')];
+test('the check finds a mistake that only its random walks reach', python, async () => {
+  const options = ['--acceptors', '2', '--walks', '100'];
   expect((await check('acceptor/none', ...options)).verdict).toBe('holds');
   expect((await check('acceptor/empty-value-not-on-disk', ...options)).verdict).toBe('violated');
 });

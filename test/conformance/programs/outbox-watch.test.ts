@@ -8,5 +8,6 @@ test.each<[string, boolean, (step: number) => unknown[]]>([
   ['a few copies at a time', false, (step) => Array(step % 5).fill('ack')],
 ])('a server that sends %s is suspected: %s', (_, expected, sendAt) => {
   const watch = new OutboxWatch();
-  expect([...Array(50).keys()].some((step) => watch.isPilingUp(sendAt(step)))).toBe(expected);
+  const listMessages = (step: number) => sendAt(step).map((body) => ({ to: 's2', body }));
+  expect([...Array(50).keys()].some((step) => watch.isPilingUp(listMessages(step)))).toBe(expected);
 });

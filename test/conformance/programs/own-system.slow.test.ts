@@ -217,10 +217,6 @@ test('refuses a program that does not start, and unsupported options', async () 
     ['check', 'docs/examples/two-phase-commit.ts', '--timeout', '1s'],
     ['--timeout', 'requires an actor that is an external program'],
   );
-  await refused(
-    ['check', 'docs/examples/shop.ts', '--lock', 'synod.lock'],
-    ['--lock', 'lock files are not supported for modules'],
-  );
 });
 
 describe('budgets', () => {

@@ -85,7 +85,7 @@ test.for([
   [ACCEPTOR, represents('none'), /sampled: .*\n +7 random walks from seed 5, /],
   ['raft --server --quick --max-states 1', example('raft'), /sampled: +7 walks from seed 5 /],
   ['raft --server --accept-sampled --steps 20', example('raft'), /sampled: +7 walks from seed 5 /],
-  ['multi-paxos --server --steps 20', dictator(), /sampled: +7 walks from seed 5 /],
+  ['multi-paxos --server --steps 20 --no-strict', dictator(), /sampled: +7 walks from seed 5 /],
 ] as const)('--seed and --walks control the sample of %s', python, async ([words, command, sampled]) => {
   const { stdout } = await check(words, command, '--seed', '5', '--walks', '7');
   expect(stdout).toMatch(sampled);
@@ -160,15 +160,15 @@ describe('--skip-lemma', () => {
   });
 
   test.each([
-    [ACCEPTOR, 'a requirement cannot be skipped'],
-    ['multi-paxos --server', 'a requirement cannot be skipped'],
-  ])('refuses a requirement in %s', async (words, message) => {
-    expect(refusal(await check(words, 'true', '--skip-lemma', 'agreement'))).toContain(message);
+    [ACCEPTOR, 'agreement', 'a requirement cannot be skipped'],
+    ['multi-paxos --server', 'well-behaved', 'cannot be skipped, since no run can go on'],
+  ])('in %s refuses %s', async (words, property, message) => {
+    expect(refusal(await check(words, 'true', '--skip-lemma', property))).toContain(message);
   });
 });
 
-test('a warning of the walks is printed before their report', async () => {
-  const { stderr } = await check('multi-paxos --server --walks 8 --steps 20', dictator());
+test('a warning that does not end the walks is printed before their report', async () => {
+  const { stderr } = await check('multi-paxos --server --walks 8 --steps 20 --no-strict', dictator());
   expect(stderr).toMatch(/^warning: .*\[no-recovery\]\nwarning: .*\[no-restart\]\n$/);
 });
 

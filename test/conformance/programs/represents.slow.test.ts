@@ -1,10 +1,9 @@
-import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { MultiPaxosConfiguration } from '../../../spec/index.ts';
 import { createLogSetup } from '../../../src/conformance/paxos/setup/setup.ts';
 import type { BuiltInRoleName } from '../../../src/conformance/programs/protocol.ts';
 import { budget, everyNth } from '../../budget.ts';
-import { report as reportOfCheck, synod, temporaryFolder } from '../../cli/run.ts';
+import { report as reportOfCheck, synod } from '../../cli/run.ts';
 import { callAsFunctions } from '../../programs-as-functions.ts';
 import { checkPlan } from '../parts.ts';
 import { ours } from './external.ts';
@@ -43,14 +42,6 @@ test.each([
   const options = ['--quick', '--seed', '3'];
   const report = await reportOfCheck('paxos', '--acceptor', mistaken(`${mistake} ignores-ties`), ...options);
   expect(found(report)).toBe(result);
-});
-
-test('a lock file does not hide a response that depends on labels', async () => {
-  const lock = join(temporaryFolder(), 'answers.lock');
-  const options = ['--acceptors', '1', '--quick', '--walks', '1', '--lock', lock];
-  const check = (mistake: string) => synod('check', 'paxos', '--acceptor', mistaken(mistake), ...options);
-  expect((await check('none')).status).toBe(0);
-  expect((await check('empty-is-none')).status).toBe(1);
 });
 
 test('diff shows a response that depends on labels', async () => {

@@ -1,4 +1,4 @@
-/** The lock file, vectors and mixed versions of Raft servers, from the command line. */
+/** The vectors and mixed versions of Raft servers, from the command line. */
 
 import { spawnSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
@@ -23,21 +23,6 @@ const statuses = (file: string) =>
   );
 
 describe('a Raft server', needsTool('python3'), () => {
-  test('keeps its verdict in a lock file until a response or a bound changes', async () => {
-    const lock = ['--lock', join(temporaryFolder(), 'raft.lock')];
-    const { covers, distinctStates } = await checked(python(), ...lock);
-    expect(await checked(python(), ...lock)).toMatchObject({
-      verdict: 'holds',
-      covers,
-      distinctStates,
-      lock: { unchanged: true },
-    });
-    const changed = await checked(python('forgets-term'), ...lock);
-    expect(changed).toMatchObject({ verdict: 'violated', lock: { unchanged: false } });
-    expect(changed.lock?.changed[0]?.text).toMatch(/given restart, .* term 0 .*; before, .* term 1 /);
-    expect((await checked(python(), ...lock, '--crashes', '0')).lock?.reason).toMatch(/other bounds/);
-  });
-
   test('with a mistake is blamed alone in a mixed cluster, with a vector that it fails', async () => {
     const file = join(temporaryFolder(), 'wrong.jsonl');
     const report = await checked(python(), '--server', `s3=${python('forgets-vote')}`, '--vector', file);

@@ -3,9 +3,6 @@
 import { execFileSync, spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { openLockFile } from '../../../src/cli/lock.ts';
-import { LockedParts } from '../../../src/conformance/programs/lock/reuse.ts';
-import { createRaftPart } from '../../../src/conformance/raft/part.ts';
 import {
   createScenario,
   DEFAULT_SCENARIOS,
@@ -113,19 +110,4 @@ test('servers in Python and Go form one cluster', { ...needsTool('python3'), ...
     [createScenario({ campaigns: [1, 1, 0], entries: 1, crashes: budget({ ci: 0, night: 1 }) })],
   );
   expect(report).toMatchObject({ verdict: 'holds', foreign: [{}, { actors: ['s2'] }] });
-});
-
-test('a lock file covers every configuration', needsTool('python3'), async () => {
-  const configurations = budget({ ci: QUICK_SCENARIOS.slice(0, 3), night: QUICK_SCENARIOS });
-  const file = join(temporaryFolder(), 'raft.lock');
-  const locked = async (command: string) => {
-    const locked = new LockedParts(openLockFile(file));
-    const { report } = await locked.search(createRaftPart(configurations, serversOf(command)));
-    locked.save(report);
-    return report;
-  };
-  const { covers } = await locked(python);
-  expect(await locked(python)).toMatchObject({ covers, lock: { unchanged: true } });
-  // This mistake changes a response in a later configuration, but not in the first.
-  expect((await locked(`MISTAKE=counts-late-votes ${python}`)).verdict).toBe('violated');
 });

@@ -2,7 +2,7 @@
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { assertRaftSample } from '../../../src/index.ts';
-import { refusal, root, synod, temporaryFolder } from '../../cli/run.ts';
+import { refusal, root, synod } from '../../cli/run.ts';
 import { needsPosix } from '../../needs.ts';
 import { callAsFunctions } from '../../programs-as-functions.ts';
 import { checkServer, runCheck, walkServer } from './python.ts';
@@ -88,15 +88,14 @@ describe('a server that writes its log later', needsPosix, () => {
 describe('--skip-lemma', needsPosix, () => {
   const NOTE = 'not checked: the lemma majority-keeps, because you skipped it';
 
-  test('is stated in the verdict, whose lock file does not spare a check with the lemma', async () => {
-    const flags = `${FOUR} --lock ${join(temporaryFolder(), 'raft.lock')}`;
+  test('is stated in the verdict', async () => {
     const { verdict, covers, properties } = await checkServer(
       server('HALF_COMMITS=1'),
-      `${flags} --skip-lemma majority-keeps`,
+      `${FOUR} --skip-lemma majority-keeps`,
     );
     expect([verdict, covers]).toEqual(['holds', expect.arrayContaining([NOTE])]);
     expect(properties.map(({ name }) => name)).not.toContain('majority-keeps');
-    expect((await checkServer(server('HALF_COMMITS=1'), flags)).verdict).toBe('violated');
+    expect((await checkServer(server('HALF_COMMITS=1'), FOUR)).verdict).toBe('violated');
   });
 
   test('shows the violation behind the lemma', async () => {
@@ -116,14 +115,27 @@ describe('--skip-lemma', needsPosix, () => {
       skipLemmas: ['majority-keeps'],
     });
     expect(report.covers).toContain(NOTE);
-    await expect(assertRaftSample(server(), { skipLemmas: ['recovers'] })).rejects.toThrow('a requirement');
+  });
+
+  test('also leaves out a requirement of the searches or of the walks', async () => {
+    const flags = '--quick --walks 2 --skip-lemma state-machine-safety --skip-lemma recovers';
+    const { verdict, scope, properties } = await checkServer(server(), flags);
+    expect([verdict, scope?.notChecked]).toEqual([
+      'holds',
+      expect.arrayContaining([
+        'the requirement state-machine-safety, because you skipped it',
+        'the requirement recovers, because you skipped it',
+        expect.stringContaining('assertService'),
+      ]),
+    ]);
+    expect(properties.filter(({ kind }) => kind === 'requirement').map(({ name }) => name)).toEqual([
+      'well-behaved',
+    ]);
   });
 
   test.each([
-    ['state-machine-safety', 'a requirement cannot be skipped'],
-    ['well-behaved', 'a requirement cannot be skipped'],
-    ['recovers --accept-sampled', 'a requirement cannot be skipped'],
-    ['one-vot', 'expected one of one-vote'],
+    ['well-behaved', 'cannot be skipped'],
+    ['one-vot', 'expected one of state-machine-safety, one-vote'],
     ['one-vote --property one-vote', 'both selected and skipped'],
   ])('%s is refused', async (flags, problem) => {
     expect(refusal(await runCheck(server(), `--skip-lemma ${flags}`))).toContain(problem);

@@ -14,6 +14,19 @@ const programsOf = (connect: () => ReturnType<typeof transportOf>, checkOptions 
   connect,
 });
 
+const asFunction = (createProgram: () => Program) => {
+  const createServer = () => {
+    const program = createProgram();
+    return (call: Parameters<Program>[0]) =>
+      String(call.type) === 'hello' ? { protocol: 1, kind: 'stateless', restart: true } : program(call);
+  };
+  return {
+    commands: ['a function'],
+    callOptions: { timeout: 1, maxDeliveries: 4, createServer },
+    checkOptions: {},
+  };
+};
+
 /** Returns a server that sends nothing when a call is repeated. */
 function answerOnce(onRepeat = () => {}): Program {
   const seen = new Set<string>();
@@ -46,7 +59,7 @@ test.each([
 ])('walks from number %i on notice a changed response in walk %i', async (firstWalk, walk) => {
   const { report, system } = await walkServers(
     createUnboundedScenario(3),
-    programsOf(() => transportOf(answerOnce())),
+    asFunction(answerOnce),
     { episodes: true, walks: 30, steps: 30, properties: ['well-behaved'] },
     { firstWalk },
   );
@@ -58,7 +71,7 @@ test.each([
 test("the walks of the lab's adapter are not repeated, since a correct solution may have racing timers", async () => {
   const { report } = await walkServers(
     createUnboundedScenario(3),
-    { ...programsOf(() => transportOf(answerOnce())), walkCommands: ['an adapter'] },
+    { ...asFunction(answerOnce), walkCommands: ['an adapter'] },
     { episodes: true, walks: 2, steps: 30, properties: ['well-behaved'] },
   );
   expect([report.verdict, report.walked]).toEqual(['incomplete', 2]);

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { createUnboundedScenario } from '../../../src/conformance/raft/scenarios.ts';
-import { walkProcesses } from '../../../src/conformance/raft/walks.ts';
+import { walkServers } from '../../../src/conformance/raft/walks.ts';
 import { temporaryFolder } from '../../cli/run.ts';
 import { needsTool } from '../../needs.ts';
 import { example } from './python.ts';
@@ -14,13 +14,13 @@ async function walk(command: string, count: number) {
     checkOptions: {},
     walkThreads: { count, minSeconds: 0 },
   };
-  const { report, roles } = await walkProcesses(createUnboundedScenario(3), programs, {
+  const { report, roles } = await walkServers(createUnboundedScenario(3), programs, {
     episodes: true,
     walks: 12,
     steps: 60,
   });
   const { seconds, stepsPerSecond, peakMemoryBytes, ...result } = report;
-  return { result, ownCalls: roles.reduce((sum, { callCount }) => sum + callCount, 0) };
+  return { result, ownSteps: roles.flatMap(({ transitions }) => transitions).length };
 }
 
 describe('walks on several threads', needsTool('python3'), () => {
@@ -32,13 +32,13 @@ describe('walks on several threads', needsTool('python3'), () => {
     const shared = await walk(example('raft', mistake), 2);
     expect(alone.result.verdict).toBe(verdict);
     expect(shared.result).toEqual(alone.result);
-    expect(shared.ownCalls === 0).toBe(verdict === 'incomplete');
+    expect(shared.ownSteps === 0).toBe(verdict === 'incomplete');
   });
 
   test('warn of a violation that the main thread cannot repeat', async () => {
-    // The main thread starts the first two processes.
+    // The main thread starts the first three processes.
     const starts = join(temporaryFolder(), 'starts');
-    const mistake = `$(echo >> '${starts}'; test $(wc -l < '${starts}') -le 2 || echo votes-twice)`;
+    const mistake = `$(echo >> '${starts}'; test $(wc -l < '${starts}') -le 3 || echo votes-twice)`;
     const { result } = await walk(example('raft', mistake), 2);
     expect(result.namedWarnings?.map(({ name }) => name)).toEqual(['unrepeated-walk']);
     expect(result.namedWarnings?.[0]?.text).toContain('timers or retries of its own');

@@ -5,7 +5,7 @@ import { describe, expect, test } from 'vitest';
 import type { SimulationReport } from '../../../model-check/index.ts';
 import { createScenario, createUnboundedScenario } from '../../../src/conformance/raft/scenarios.ts';
 import { budget } from '../../budget.ts';
-import { refusal, root, synod, temporaryFile, temporaryFolder } from '../../cli/run.ts';
+import { refusal, root, synod, temporaryFile } from '../../cli/run.ts';
 import { needsTool } from '../../needs.ts';
 import { checkServers } from '../parts.ts';
 import { checkServer, example, python, runCheck, walkServer } from './python.ts';
@@ -45,6 +45,16 @@ describe('recovers', needsTool('python3'), () => {
       'recovers is violated',
     );
     expect((await synod('replay', saved, '--server', changed('pass'))).status).toBe(0);
+  });
+
+  test('shows the run of a stall that is only a warning, and still searches', async () => {
+    const report = await checkServer(changed(STALLS), '--quick --walks 10');
+    const { verdict, counterexample, scope } = report;
+    expect(
+      (await synod('replay', temporaryFile('stall.json', report), '--server', changed(STALLS))).status,
+    ).toBe(1);
+    expect([verdict, counterexample?.property]).toEqual(['incomplete', 'recovers']);
+    expect(scope?.notChecked.join()).not.toContain('unfinished');
   });
 
   test('gives a warning with both causes if the wrapper announces no timers', async () => {
@@ -172,6 +182,33 @@ describe('a lemma', needsTool('python3'), () => {
   });
 });
 
+test('a violation in a walk of the default check names its cause', needsTool('python3'), async () => {
+  const { report } = await checkServers([createScenario({ campaigns: [1, 0, 0], entries: 0 })], {
+    commands: [example('raft', 'votes-twice')],
+    callOptions: { timeout: 60, maxDeliveries: 4 },
+    checkOptions: {},
+    walks: [{ scenario: createUnboundedScenario(3), walks: 100 }],
+  });
+  expect(report.counterexample?.isShortest).toBe(false);
+  expect(report.guiltyAnswers?.answers[0]?.text).toMatch(/receives request-vote .* should /);
+});
+
+test('--timers also bounds the walks', needsTool('python3'), async () => {
+  const counts =
+    'server["ticks"] = before.get("ticks", 0) + (event["type"] == "timer"); assert server["ticks"] < 3';
+  const ticking = python(`-c '
+import raft, synod
+def step(me, server, event):
+    before, send = server, []
+    server = {**server}
+    if event["type"] != "timer": server, send = raft.step(me, server, event)
+    ${counts}
+    return {**server, "timers": ["tick"]}, send
+synod.stateless(lambda me: {**raft.initial(me), "timers": ["tick"]}, step, timers=True)'`);
+  expect((await walkServer(ticking, '--walks 5 --timers 2')).verdict).toBe('incomplete');
+  expect((await walkServer(ticking, '--walks 5 --timers 3')).verdict).toBe('violated');
+});
+
 describe('ordered links', needsTool('python3'), () => {
   const ordered = (mistake: string) => `MISTAKE=${mistake} ${changed('pass', 'orderedLinks=True')}`;
 
@@ -230,12 +267,6 @@ describe('the default check', needsTool('python3'), () => {
     const flags = '--campaigns 3,0,0 --entries 3 --crashes 3 --property well-behaved --time-limit 10';
     const { verdict, namedWarnings } = await checkServer(countsOldResponses, flags);
     expect([verdict, namedWarnings?.[0]?.name]).toEqual(['incomplete', 'counted-old-response']);
-  });
-
-  test('takes its walks again when a lock file spares it the searches', async () => {
-    const flags = `--quick --walks 4 --lock ${join(temporaryFolder(), 'raft.lock')}`;
-    const { covers } = await checkServer(example('raft'), flags);
-    expect(await checkServer(example('raft'), flags)).toMatchObject({ covers, lock: { unchanged: true } });
   });
 
   test('finds a leader that keeps its match indexes from an earlier term', async () => {

@@ -1,5 +1,6 @@
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { canonical } from '../../../model-check/internal.ts';
 import { copyJson, type NotJsonError } from '../../../src/conformance/servers/copy-json.ts';
 
 test('a copy is what a pipe would deliver', async () => {
@@ -19,6 +20,29 @@ test('a copy is what a pipe would deliver', async () => {
     JSON.parse('{"__proto__":{"a":1}}'),
   ];
   expect(copyJson(value)).toStrictEqual(JSON.parse(JSON.stringify(value)));
+});
+
+test('a copy shares exactly the parts that are equal to those of the previous copy', async () => {
+  const { value } = fc.letrec((tie) => ({
+    value: fc.oneof(
+      { maxDepth: 3 },
+      fc.constantFrom(0, 1, null, 'a'),
+      fc.array(tie('value'), { maxLength: 2 }),
+      fc.dictionary(fc.constantFrom('a', 'constructor', '__proto__'), tie('value'), { maxKeys: 2 }),
+    ),
+  }));
+  await fc.assert(
+    fc.property(value, value, value, (first, second, same) => {
+      const previous = copyJson([first, same]) as unknown[];
+      const before = JSON.stringify(previous);
+      const copy = copyJson([second, same], previous) as unknown[];
+      expect(canonical(copy)).toBe(canonical(copyJson([second, same])));
+      expect(JSON.stringify(previous)).toBe(before);
+      expect(copy[1]).toBe(previous[1]);
+      expect(copy === previous).toBe(canonical(copy) === canonical(previous));
+    }),
+    { numRuns: 2000 },
+  );
 });
 
 const cycle: unknown[] = [];

@@ -3,8 +3,11 @@ import { describe, expect, test } from 'vitest';
 import type { ServerRole } from '../../../spec/raft/states.ts';
 import { checkPrograms } from '../../../src/conformance/frame.ts';
 import { sampleLogServers } from '../../../src/conformance/kinds/log-servers.ts';
-import { assertMultiPaxosSample, assertRaftSample } from '../../../src/index.ts';
+import { assertFixed, assertMultiPaxosSample, assertRaftSample } from '../../../src/index.ts';
 import { budget, everyNth } from '../../budget.ts';
+import { temporaryFile } from '../../cli/run.ts';
+// @ts-expect-error: the fixtures have no types
+import { createReadingRaft } from '../../fixtures/programs/servers/reading-raft.mjs';
 import { playing, unsafe } from '../raft/in-process.ts';
 import { asProgram, changeSteps, failureOf, KINDS, type Respond } from './samples.ts';
 
@@ -17,6 +20,9 @@ describe.each(KINDS)('a function for $system', ({ assertSample, createServer }) 
   test('passes if it is correct', async () => {
     const report = await assertSample(createServer, { walks: 150 });
     expect(report.scope?.sampled[0]).toContain('crashes, reads and the recovery');
+    expect(report.scope?.notChecked.join()).toMatch(
+      /retries, the replies and the applied state.*assertService/,
+    );
     expect(report.stepsTaken).toBeGreaterThan(10_000);
   });
 
@@ -51,6 +57,7 @@ describe.each(KINDS)('a function for $system', ({ assertSample, createServer }) 
     ['send: Set(0) {}: expected a JSON value', (response) => ({ ...response, send: new Set() })],
     ['returns undefined: expected a response object', () => undefined],
     ['returns a value that is not a valid response', (response) => ({ ...response, send: [{}] })],
+    ['from: "s9": expected', (response) => ({ ...response, send: [{ from: 's9', to: 's1' }] })],
     ['"reset" leaves something', (response) => ({ ...response, send: [{ to: 's1', at: Math.random() }] })],
   ])('that misbehaves is told: %s', async (text, change) => {
     const error = await failureOf(
@@ -78,6 +85,50 @@ describe.each(KINDS)('a function for $system', ({ assertSample, createServer }) 
     expect(report.namedWarnings?.map(({ name }) => name)).toContain('ignored-restart');
   });
 
+  test('may forward a message with its own sender', async () => {
+    let forwardedCount = 0;
+    // s1 and s3 hear of each other only through s2.
+    const relayed = (): Respond => {
+      const respond = createServer();
+      let self: string;
+      let latest: object;
+      return async (call) => {
+        self = call.self?.id ?? self;
+        const { via, ...message } = call.event?.message ?? {};
+        if (via) {
+          forwardedCount += 1;
+          return { ...latest, reads: [], send: [{ ...message, to: via }] };
+        }
+        const response = await respond(call);
+        latest = response;
+        if (!response.send) return response;
+        const isRelayed = (to: string) => [self, to].sort().join() === 's1,s3';
+        const send = response.send.map((each: { to: string }) =>
+          isRelayed(each.to) ? { ...each, to: 's2', via: each.to } : each,
+        );
+        return { ...response, send };
+      };
+    };
+    // Without s2, the others are no connected majority.
+    expect((await assertSample(relayed, { walks: 30, skipLemmas: ['recovers'] })).accepted).toBe(true);
+    expect(forwardedCount).toBeGreaterThan(100);
+  });
+
+  test('gets advice that names the options of the assertion, and no flags', async () => {
+    const forgetful = (): Respond => {
+      const respond = createServer();
+      let reset: object;
+      return (call) => {
+        if (call.type === 'reset') reset = call;
+        return respond(call.type === 'restart' ? reset : call);
+      };
+    };
+    const { message } = await failureOf(assertSample(forgetful));
+    expect(message).toMatch(/add skipLemmas: \['[\w-]+'\]/);
+    expect(message).not.toMatch(/\s--[a-z]/);
+    await expect(assertSample('exit 1')).rejects.toThrow(/^assert\w+Sample: server: "exit 1"/);
+  });
+
   test('must make respond', async () => {
     await expect(assertSample((() => ({})) as never)).rejects.toThrow('expected the function respond');
     await expect(assertSample(7 as never)).rejects.toThrow('expected a command, or a function');
@@ -97,6 +148,16 @@ test('a Multi-Paxos server takes the same walks as a function and as a process',
     stepsTaken,
     rules,
   });
+});
+
+test('a crash may undo the last write of a Raft server that announces writeBehind', async () => {
+  const writesBehind = (): Respond => {
+    const respond = createReadingRaft();
+    return (call) => (call.type === 'hello' ? { ...respond(call), writeBehind: true } : respond(call));
+  };
+  const { report } = await failureOf(assertRaftSample(writesBehind));
+  expect(report.counterexample?.steps.map(({ event }) => Object(event).lost)).toContain(true);
+  await expect(assertFixed(temporaryFile('lost.json', report), writesBehind)).rejects.toThrow('is violated');
 });
 
 test('the asynchronous disk of the example shows a vote that leaves before its fsync', async () => {

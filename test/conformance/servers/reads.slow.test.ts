@@ -35,9 +35,9 @@ describe.each(KINDS)('the reads of $system', ({ system, assertSample, createServ
     expect(overPipes.report.counterexample?.property).toBe('fresh-reads');
   });
 
-  test('do not pass if none is answered', async () => {
+  test('do not pass if none is answered, even without the test of recovery', async () => {
     const mute = changeSteps(createServer, (response) => ({ ...response, reads: [] }));
-    const { report } = await failureOf(assertSample(mute, { walks: 10 }));
+    const { report } = await failureOf(assertSample(mute, { walks: 10, skipLemmas: ['recovers'] }));
     expect(report.namedWarnings).toEqual([
       { name: 'unchecked-property', text: expect.stringContaining('answer none') },
     ]);

@@ -2,13 +2,15 @@
 import { expect, test } from 'vitest';
 import { createServer as createRaftServer } from '../../../examples/typescript-servers/raft-wrapper.ts';
 import { LOG_LENGTHS, nameLengthGoal } from '../../../src/conformance/log-servers/properties.ts';
-import { OPENING_WALKS } from '../../../src/conformance/log-servers/styles.ts';
+import { OPENING_WALKS, WALKS_PER_BLOCK } from '../../../src/conformance/log-servers/styles.ts';
 import { walkCluster } from '../../../src/conformance/log-servers/walks.ts';
 import { createUnboundedScenario } from '../../../src/conformance/raft/scenarios.ts';
 import { walkServers } from '../../../src/conformance/raft/walks.ts';
 import { budget } from '../../budget.ts';
 // @ts-expect-error: the fixtures have no types
 import { createCompacting } from '../../fixtures/programs/servers/compacting.mjs';
+// @ts-expect-error: the fixtures have no types
+import { createReusingServer } from '../../fixtures/programs/servers/reused-ballot.mjs';
 import { callAsFunctions } from '../../programs-as-functions.ts';
 import { callOptions, SHAPED_SERVERS, shaped, shiplog } from '../log-servers/servers.ts';
 import type { Respond } from './samples.ts';
@@ -51,7 +53,33 @@ test('the further walks of a function catch a leader that takes the refusal of i
   expect(counterexample?.property).toMatch(/agreement|stability/);
 });
 
-test('the later walks pass that server without a mistake, and reach long logs', async () => {
+test.each([
+  [false, /agreement|stability/],
+  [true, /nothing/],
+])(
+  'the walks in rounds judge a ballot that is reused if a server never hears itself (mended: %s)',
+  async (isMended, found) => {
+    const firstWalk = OPENING_WALKS[3]! + WALKS_PER_BLOCK;
+    const stop = new AbortController();
+    const { report } = await walkCluster(
+      3,
+      {
+        commands: ['a function'],
+        callOptions: { ...callOptions, createServer: () => createReusingServer(isMended) },
+      },
+      {
+        episodes: true,
+        walks: firstWalk + WALKS_PER_BLOCK,
+        properties: ['agreement', 'stability'],
+        signal: stop.signal,
+      },
+      { firstWalk, onWalk: (_, isViolated) => isViolated && stop.abort() },
+    );
+    expect(report.counterexample?.property ?? 'nothing').toMatch(found);
+  },
+);
+
+test('the later walks pass the server with a write-ahead log without a mistake, and reach long logs', async () => {
   const report = await takeLaterWalks(createCompacting, PLANNED_WALKS);
   expect([report.counterexample, report.namedWarnings]).toEqual([undefined, undefined]);
   const longLogs = report.reached.find(({ name }) => name === nameLengthGoal(LOG_LENGTHS[1]!));

@@ -14,7 +14,7 @@ describe('the variants of the example server', needsTool('python3'), () => {
     variants = listVariants();
   });
   const find = (name: string) => variants.find((variant) => variant.name === name) as Variant;
-  const judge = (name: string) => judgeVariant(find(name), synod, temporaryFolder(), { usesLock: false });
+  const judge = (name: string) => judgeVariant(find(name), synod, temporaryFolder());
   const commandOf = (name: string) => python(`'${temporaryFile('variant.py', find(name).source)}'`);
 
   test('are at least 150, differ from one another, and include all that are listed as harmless', () => {

@@ -1,6 +1,6 @@
 /** The variants of the example Raft server, and how the default check judges one. See test/README.md. */
 import { execFileSync } from 'node:child_process';
-import { copyFileSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { Report } from '../../../model-check/index.ts';
@@ -33,10 +33,9 @@ export function listVariants(): Variant[] {
 
 /**
  * What the default check makes of a variant. `refused` is exit status 2, and `incomplete` is a missed coverage
- * goal. `unchanged` means that the variant responds like the example to every call of the default check.
- * `holds` means that it responds differently, and passes.
+ * goal.
  */
-export type Outcome = 'violated' | 'incomplete' | 'warned' | 'refused' | 'unchanged' | 'holds' | 'undecided';
+export type Outcome = 'violated' | 'incomplete' | 'warned' | 'refused' | 'holds' | 'undecided';
 
 export const isCaught = (outcome: Outcome) =>
   ['violated', 'incomplete', 'warned', 'refused'].includes(outcome);
@@ -53,7 +52,7 @@ export interface Judgement {
 }
 
 function toJudgement(report: Report): Judgement {
-  const { verdict, counterexample, configuration, frontier, stopped, namedWarnings = [], lock } = report;
+  const { verdict, counterexample, configuration, frontier, stopped, namedWarnings = [] } = report;
   if (verdict === 'violated') {
     const { servers, campaigns, entries, crashes } = configuration;
     const bounds = `--servers ${servers} --campaigns ${campaigns} --entries ${entries} --crashes ${crashes}`;
@@ -66,35 +65,33 @@ function toJudgement(report: Report): Judgement {
   const ignoresTerms = report.scope?.assumed.some((line) => line.includes('stays leader'));
   if (ignoresTerms || namedWarnings.some(({ name }) => name !== 'no-recovery'))
     return { outcome: 'warned', detail: '' };
-  return { outcome: lock?.unchanged ? 'unchanged' : 'holds', detail: '' };
+  return { outcome: 'holds', detail: '' };
 }
 
 interface JudgeOptions {
   /** Whether to leave a variant `undecided` if `--quick` does not settle it. */
   readonly isQuickOnly?: boolean | undefined;
-  /** Whether to check the example first, so that its lock file spares an unchanged variant the search. */
-  readonly usesLock?: boolean;
 }
 
 /**
  * Judges a variant, first with `--quick`, whose scenarios are the first of the default check.
  *
- * @param folder holds the variant and the lock files
+ * @param folder holds the variant
  */
 export async function judgeVariant(
   { source }: Variant,
   synod: RunSynod,
   folder: string,
-  { isQuickOnly = false, usesLock = true }: JudgeOptions = {},
+  { isQuickOnly = false }: JudgeOptions = {},
 ): Promise<Judgement> {
   const variantFile = join(folder, 'variant.py');
   writeFileSync(variantFile, source);
-  const check = (file: string, ...options: string[]) =>
+  const check = (...options: string[]) =>
     synod(
       'check',
       'raft',
       '--server',
-      `PYTHONPATH='${EXAMPLES}' python3 '${file}'`,
+      `PYTHONPATH='${EXAMPLES}' python3 '${variantFile}'`,
       '--json',
       // The judgement tells a warning from an incomplete search.
       '--no-strict',
@@ -105,7 +102,7 @@ export async function judgeVariant(
       ...options,
     );
 
-  const quick = await check(variantFile, '--quick');
+  const quick = await check('--quick');
   if (quick.status === 2) return { outcome: 'refused', detail: '' };
   const report = JSON.parse(quick.stdout) as Report;
   // A larger configuration may reach any other coverage goal.
@@ -115,11 +112,5 @@ export async function judgeVariant(
   if (report.verdict === 'violated' || isIdle) return toJudgement(report);
   if (isQuickOnly) return { outcome: 'undecided', detail: `--quick: ${report.verdict}` };
 
-  if (!usesLock) return toJudgement(JSON.parse((await check(variantFile)).stdout));
-
-  const exampleLock = join(folder, 'example.lock');
-  const variantLock = join(folder, 'variant.lock');
-  if (!existsSync(exampleLock)) await check(EXAMPLE, '--lock', exampleLock);
-  copyFileSync(exampleLock, variantLock);
-  return toJudgement(JSON.parse((await check(variantFile, '--lock', variantLock)).stdout));
+  return toJudgement(JSON.parse((await check()).stdout));
 }

@@ -56,7 +56,6 @@ type AnyScopePart =
   | { readonly kind: 'quick' }
   /** Default configurations that the user's options rule out. */
   | { readonly kind: 'left-out'; readonly count: number; readonly cause: 'own-bounds' | 'single-actors' }
-  | { readonly kind: 'skipped-lemma'; readonly name: string }
   | { readonly kind: 'same-under-labels'; readonly calls: number; readonly labels: readonly string[] }
   | {
       readonly kind: 'differs-under-labels';
@@ -80,10 +79,6 @@ export const notChecked = (text: string): ScopePart => ({
   text,
   line: `not checked: ${text}`,
 });
-
-/** Compares parts as JSON, since one of them may come from a lock file. */
-export const includesPart = (scope: readonly ScopePart[], part: ScopePart): boolean =>
-  scope.some((each) => JSON.stringify(each) === JSON.stringify(part));
 
 const CAUSES = {
   'own-bounds': 'you gave bounds of your own',
@@ -148,8 +143,6 @@ function describePart(part: Exclude<ScopePart, SearchScope | WalkScope>): [keyof
       return asNotChecked(
         `${formatCount(part.count, 'configuration')} of the default check, because ${CAUSES[part.cause]}`,
       );
-    case 'skipped-lemma':
-      return asNotChecked(`the lemma ${part.name}, because you skipped it`);
     case 'same-under-labels': {
       const calls = formatCount(part.calls, 'call');
       const line = `${calls} gave the same responses with other rounds, values and names: ${part.labels.join(', ')}`;
