@@ -1,7 +1,6 @@
 /** Validates the arguments of a role's step, with caches that keep the validation fast. */
 
 import { z } from 'zod';
-import { asCache } from './cache.ts';
 import { describeZodError } from './issues.ts';
 import { disjointPair, type QuorumSystem } from './quorum.ts';
 
@@ -9,8 +8,6 @@ import { disjointPair, type QuorumSystem } from './quorum.ts';
 const COMPILE_AFTER_USES = 300;
 
 const cache = new WeakMap<z.ZodType, { uses: number; compiled?: z.ZodType }>();
-// Zod's compiler has caches too.
-asCache(parse);
 
 /**
  * Parses a value with the same results and issues as `schema.parse`. A schema is interpreted at first, and
@@ -47,7 +44,7 @@ interface SafetySettings {
 }
 
 /** Comparing all quorums takes far longer than a step, so safe systems are remembered, by identity and by content. */
-const safeQuorums = asCache({ objects: new WeakSet<QuorumSystem>(), texts: new Set<string>() });
+const safeQuorums = { objects: new WeakSet<QuorumSystem>(), texts: new Set<string>() };
 const MAX_REMEMBERED_TEXTS = 100;
 
 /** @throws RangeError if roles with this context could let two values be chosen */
