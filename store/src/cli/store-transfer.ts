@@ -30,9 +30,12 @@ export class StoreClient {
   /** @throws InputError if the key is mistyped, even if one stale node shares the typo */
   async survey(): Promise<StatusResult[]> {
     const results = await fetchClusterStatus(this.config);
-    const refusing = results.filter(({ hasOtherKey }) => hasOtherKey).length;
-    if (refusing > 0 && refusing >= results.filter(({ status }) => status).length)
-      throw new InputError(WRONG_KEY);
+    const refusing = results.filter(({ hasOtherKey }) => hasOtherKey).map(({ id }) => id);
+    const responding = results.filter(({ status }) => status).length;
+    if (refusing.length > 0 && refusing.length >= responding) {
+      const advice = `; if the address of ${refusing.join(', ')} now belongs to another cluster, remove that node from a copy of the configuration`;
+      throw new InputError(`${WRONG_KEY}${responding > 0 ? advice : ''}`);
+    }
     return results;
   }
 

@@ -13,6 +13,8 @@ import { toClientTls } from '../node/net/connection.ts';
 import { findRemoteAddress } from '../node/net/loopback.ts';
 
 const REQUEST_TIMEOUT_MS = 2000;
+/** Two requests with their handshakes take about four times as many round trips as a plain one. */
+const TLS_REQUEST_TIMEOUT_MS = 4 * REQUEST_TIMEOUT_MS;
 /** An empty request tests a node's key: the node authenticates the request first, and changes nothing. */
 const EMPTY_CHANGE = '{}';
 
@@ -140,7 +142,7 @@ export async function fetchStatus(
   http: string | undefined,
 ): Promise<StatusResult> {
   if (http === undefined) return { id, http, status: null, problem: 'it has no http address' };
-  const signal = AbortSignal.timeout(REQUEST_TIMEOUT_MS);
+  let signal = AbortSignal.timeout(REQUEST_TIMEOUT_MS);
   try {
     const ask = (tls?: ConnectionOptions) =>
       fetchWithPermit(toStatusSecret(config), `http://${http}/status`, { signal, tls });
@@ -148,10 +150,15 @@ export async function fetchStatus(
     let response = await ask();
     if (response.status === 403 && !config.tls.peers)
       throw new Error('it needs TLS, but the configuration has no tls.peers');
-    if (response.status === 403) response = await ask(readClientTls(config));
+    if (response.status === 403) {
+      signal = AbortSignal.timeout(TLS_REQUEST_TIMEOUT_MS);
+      response = await ask(readClientTls(config));
+    }
     if (response.status === 401) return toKeyRefusal(id, http);
     return { id, http, status: (await response.json()) as NodeStatus, problem: null };
   } catch (error) {
+    // An unusable certificate of this command says nothing about the node.
+    if (error instanceof InputError) throw error;
     const { message, cause } = error as Error;
     const problem = cause instanceof Error ? cause.message || message : message;
     return { id, http, status: null, problem: toSingleLine(problem), hasTimedOut: signal.aborted };

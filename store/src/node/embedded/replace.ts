@@ -87,6 +87,7 @@ class Replacement {
   private readonly newNode: NewNode;
   private readonly startedAt = performance.now();
   private readonly appliedAtStart: number;
+  private readonly voterCountAtStart: number;
   /** The slot of the last change that this call has seen, and the time since which the call has waited after it. */
   private lastChange = { slot: 0, seenAt: performance.now() };
   /** The last time at which the nodes that the next step needs were connected. */
@@ -100,6 +101,7 @@ class Replacement {
     this.lostId = lostId;
     this.newNode = newNode;
     this.appliedAtStart = node.runtime.status().applied;
+    this.voterCountAtStart = node.runtime.members.voters.length;
   }
 
   /** Takes the next step if the nodes are ready for that step. Throws if the call must give up. */
@@ -125,7 +127,7 @@ class Replacement {
       canRemainingVotersDecide && runtime.members.inForce && unreachable.size + behind.size === 0;
     if (isReady && !change) return 'done';
     this.checkTimeLimits(now, [...unreachable], [...behind]);
-    if (isReady && change) runtime.reconfigure(change);
+    if (isReady && change && !this.mustWaitForOtherReplacement()) runtime.reconfigure(change);
     return 'waiting';
   }
 
@@ -162,7 +164,7 @@ class Replacement {
     if (voters.includes(id))
       throw new Error(`replace: ${this.lostId} stays, because another call has already given ${id} a vote`);
     const predecessor = parsePredecessor(nodes.get(id));
-    if (predecessor && voters.length < maxVoterCount)
+    if (predecessor && predecessor !== this.lostId && voters.length < maxVoterCount)
       throw new Error(`replace: not finished, because another call replaces ${predecessor} by ${id}`);
   }
 
@@ -178,6 +180,13 @@ class Replacement {
     } else if (latest.lostId !== lostId && nodes.has(lostId)) {
       throw new Error(`replace: not finished, because another call replaces ${latest.lostId} by ${id}`);
     }
+  }
+
+  /** If another call has removed a voter since this call began, a running node stays until that place is filled. */
+  private mustWaitForOtherReplacement(): boolean {
+    const { voters } = this.node.runtime.members;
+    const isRunningVoter = voters.includes(this.lostId) && this.isReachable(this.lostId);
+    return isRunningVoter && voters.length < this.voterCountAtStart;
   }
 
   /** Returns whether a majority runs without the lost node. Throws if the removal would stop a serving cluster. */
@@ -208,8 +217,11 @@ class Replacement {
     const { since } = this.node.runtime.members;
     if (since !== this.lastChange.slot) this.lastChange = { slot: since, seenAt: now };
     if (now - this.lastChange.seenAt <= MAX_STEP_MS) return;
+    const cause = this.mustWaitForOtherReplacement()
+      ? 'another replacement is unfinished'
+      : `the nodes that have not caught up are: ${behind.join(', ') || 'none'}`;
     throw new Error(
-      `replace: not finished after ${MAX_STEP_MS / 1000} s, so repeat the call to continue; the nodes that have not caught up are: ${behind.join(', ') || 'none'}`,
+      `replace: not finished after ${MAX_STEP_MS / 1000} s, so repeat the call to continue; ${cause}`,
     );
   }
 

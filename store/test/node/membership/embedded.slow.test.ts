@@ -268,6 +268,29 @@ const ROWS: readonly Row[] = [
 
 testRows(ROWS);
 
+test('a new node that is lost after the removal of its predecessor can be replaced in turn', async () => {
+  const cluster = await startEmbedded();
+  await cluster.stop(2);
+  await cluster.write();
+  await cluster.startBehind(4);
+  void cluster.replace(2, 4);
+  await expect.poll(cluster.voters).toBe('n1,n3');
+  await cluster.stop(4);
+  await cluster.start(5);
+  expect(await cluster.replace(4, 5)).toBe('done');
+  expect(cluster.voters()).toBe('n1,n3,n5');
+});
+
+test('two calls that replace running nodes never leave a single voter', async () => {
+  const cluster = await startEmbedded();
+  for (const number of [4, 5]) await cluster.start(number);
+  const voterCounts = new Set<number>();
+  const timer = setInterval(() => voterCounts.add(cluster.voters().split(',').length), 1);
+  onTestFinished(() => clearInterval(timer));
+  expect(await Promise.all([cluster.replace(2, 4), cluster.replace(3, 5)])).toEqual(['done', 'done']);
+  expect(Math.min(...voterCounts)).toBe(2);
+});
+
 test('replace gives no vote to a new node that has applied the state, but has not stored it', async () => {
   const cluster = await startEmbedded();
   await cluster.stop(2);
