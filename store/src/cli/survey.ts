@@ -1,7 +1,7 @@
 /** Collects the status of a cluster's nodes over HTTP, for the commands that operate the store. */
 
 import type { ConnectionOptions } from 'node:tls';
-import { toSingleLine } from '../../../src/support/input-error.ts';
+import { InputError, toSingleLine } from '../../../src/support/input-error.ts';
 import { fetchFromNode } from '../key-value/http/fetch.ts';
 import { MEMBERS_PATH, signMembershipRequest } from '../key-value/http/members.ts';
 import { fetchWithPermit, toStatusSecret } from '../key-value/http/permit.ts';
