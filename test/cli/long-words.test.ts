@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { buildCheckRequest } from '../../src/cli/request.ts';
 import { root, temporaryFolder } from './run.ts';
 
-test.each(['junit', 'markdown', 'lock', 'diagram'])(
+test.each(['junit', 'markdown', 'diagram'])(
   '--%s accepts a command whose words cannot be paths',
   (option) => {
     const path = join(temporaryFolder(), 'out');

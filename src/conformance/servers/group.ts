@@ -70,7 +70,9 @@ export class Group<S, M extends Envelope, E extends AnyServerEvent> {
       // A message may move silently from one timer's queue to the next.
       if (quietPasses >= Math.max(...timers.map(({ length }) => length))) return;
       const sendCount = run.sends.length;
-      await this.actAll('timer');
+      // The next timer may be the deadline of a leader that the last one has just elected.
+      for (const server of members)
+        for (const timer of this.listEvents(server, 'timer')) if (!isDone()) await this.take(server, timer);
       const isQuiet = run.sends.length === sendCount && isSameJson(listTimers(), timers);
       quietPasses = isQuiet ? quietPasses + 1 : 0;
     }

@@ -106,14 +106,19 @@ export async function findUnansweredRead<S, M extends Envelope, E extends AnySer
 ): Promise<FailedEnding | undefined> {
   const leaders = listLeaders().filter((server) => group.listEvents(server, 'read').length > 0);
   let firstStall: FailedEnding | undefined;
-  for (let attempt = 0; attempt < READ_ATTEMPTS && leaders.length > 0; attempt++) {
+  // A timer may be the read's own deadline, so each timer of a leader is held back in one further attempt.
+  const heldTimers: (string | undefined)[] =
+    leaders.length > 0 ? new Array(READ_ATTEMPTS).fill(undefined) : [];
+  for (const heldTimer of heldTimers) {
     const ids = leaders.map((leader): string => Object(group.listEvents(leader, 'read')[0]).id);
     const isSettled = () =>
       run.isOver ||
       ids.some((id) => run.isAnswered(id)) ||
       leaders.some((leader) => !listLeaders().includes(leader));
     for (const leader of leaders) await group.act(leader, 'read');
-    const roundStarts = await takeIdleRounds(run, group, isSettled);
+    if (!firstStall)
+      heldTimers.push(...new Set(leaders.flatMap((leader) => group.listEvents(leader, 'timer').map(nameOf))));
+    const roundStarts = await takeIdleRounds(run, group, isSettled, heldTimer);
     if (isSettled()) return undefined;
     const reads = leaders.map(
       (leader, index) => `the leader ${leader} does not answer the read ${ids[index]}`,
@@ -127,17 +132,22 @@ export async function findUnansweredRead<S, M extends Envelope, E extends AnySer
   return firstStall;
 }
 
-/** Fires all timers and fails all pending calls, round after round. Returns the number of each round's first step. */
+const nameOf = (timer: unknown): string => Object(timer).name;
+
+/** Fires all timers but `heldTimer`, and fails all pending calls, round after round. Returns the number of each round's first step. */
 async function takeIdleRounds<S, M extends Envelope, E extends AnyServerEvent>(
   run: LiveRun<S, M, E>,
   group: Group<S, M, E>,
   isDone: () => boolean,
+  heldTimer: string | undefined,
 ): Promise<number[]> {
   const starts: number[] = [];
   for (let withSends = 0; withSends < MAX_ROUNDS_WITH_SENDS && starts.length < MAX_ROUNDS && !isDone();) {
     const sendCount = run.sends.length;
     starts.push(run.length + 1);
-    await group.actAll('timer');
+    for (const server of group.members)
+      for (const timer of group.listEvents(server, 'timer'))
+        if (nameOf(timer) !== heldTimer) await group.take(server, timer);
     await group.actAll('fail');
     if (run.length < starts.at(-1)!) break;
     if (run.sends.length > sendCount) withSends += 1;

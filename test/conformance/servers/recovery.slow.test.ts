@@ -138,3 +138,23 @@ describe('a stall that the wrapper may cause', () => {
     ]);
   });
 });
+
+test("a leader's deadline for a read does not count against it", async () => {
+  const readsWithHeartbeat = (): Respond => {
+    const respond = RAFT.createServer();
+    let waiting: object[] = [];
+    let latest: ReturnType<Respond>;
+    return async (call) => {
+      if (call.type === 'hello') return await respond(call);
+      const { event } = call;
+      if (!event || event.name === 'deadline') waiting = [];
+      if (event?.type === 'read') waiting.push(call);
+      const startsRead = event?.name === 'heartbeat' && waiting.length > 0;
+      if (event?.type === 'read' || event?.name === 'deadline') latest = { ...latest, send: [], reads: [] };
+      else latest = structuredClone(await respond(startsRead ? waiting.shift() : call));
+      const timers = [...(waiting.length > 0 ? ['deadline'] : []), ...latest.state.timers];
+      return { ...latest, state: { ...latest.state, timers } };
+    };
+  };
+  expect((await assertRaftSample(readsWithHeartbeat, { walks: 20 })).accepted).toBe(true);
+});
