@@ -29,11 +29,14 @@ export function readAllContents(objects: readonly object[], inspection: Inspecti
   return objects.map((object) => readContents(object, internals.get(object) ?? []));
 }
 
+/** One text is compared much faster than its bytes one by one. */
+const toText = (bytes: Uint8Array): string => new TextDecoder('latin1').decode(bytes);
+
 function readContents(object: object, internals: Internals): Contents {
   const unnamed = (values: Iterable<unknown>): Contents => Array.from(values, (value) => [null, value]);
   if (isProxy(object)) return unnamed(internals.map(([, value]) => value));
   if (ArrayBuffer.isView(object))
-    return unnamed(new Uint8Array(object.buffer, object.byteOffset, object.byteLength));
+    return unnamed([toText(new Uint8Array(object.buffer, object.byteOffset, object.byteLength))]);
 
   const fields = Reflect.ownKeys(object).flatMap((key) => {
     const { value, get, set } = Object.getOwnPropertyDescriptor(object, key)!;
@@ -41,7 +44,7 @@ function readContents(object: object, internals: Internals): Contents {
   });
   const visible = unnamed([Object.getPrototypeOf(object), ...fields]);
   const { isAnyArrayBuffer, isDate, isMap, isSet } = getNodeModule('node:util').types;
-  if (isAnyArrayBuffer(object)) return unnamed(new Uint8Array(object));
+  if (isAnyArrayBuffer(object)) return unnamed([toText(new Uint8Array(object))]);
   if (isDate(object)) return [...visible, [null, object.getTime()]];
   if (isMap(object) || isSet(object)) return [...visible, ...unnamed([...object].flat())];
 
@@ -72,9 +75,16 @@ function mayHaveInternals(object: object): boolean {
   return false;
 }
 
-/** The inspector does not show the `this` that an arrow function takes from its surroundings. */
-export function usesOuterThis(callable: object): boolean {
-  const text = textOf(callable);
+/**
+ * The inspector shows neither the position of an iterator that is no generator, nor the `this` that an arrow function
+ * takes from its surroundings.
+ */
+export function hidesState(object: object): boolean {
+  if (isProxy(object)) return false;
+  if (object instanceof Iterator)
+    return !Object.hasOwn(object, 'next') && Reflect.get(object, Symbol.toStringTag) !== 'Generator';
+  if (typeof object !== 'function') return false;
+  const text = textOf(object);
   return /^(async\s*)?(\(|[^\s(]+\s*=>)/.test(text) && /\bthis\b(?! +\w)/.test(text);
 }
 
@@ -111,5 +121,11 @@ function readVariables(scopes: ArrayLike<{ object: object }>, mentions: Mentions
   });
 }
 
-const isModule = (value: unknown): value is object =>
-  typeof value === 'object' && value !== null && Reflect.get(value, Symbol.toStringTag) === 'Module';
+/** Vitest's modules are proxies, so this has to ask a proxy, which may refuse a field that it does not know. */
+function isModule(value: unknown): value is object {
+  try {
+    return typeof value === 'object' && value !== null && Reflect.get(value, Symbol.toStringTag) === 'Module';
+  } catch {
+    return false;
+  }
+}

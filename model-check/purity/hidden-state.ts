@@ -3,7 +3,7 @@
  * objects and functions behind those. If the record is the same after a search, no call has left a counter, a cache or
  * a generator changed, however rarely that state would have shown in a result.
  */
-import { type Contents, isProxy, readAllContents, textOf, usesOuterThis } from './contents.ts';
+import { type Contents, hidesState, isProxy, readAllContents, textOf } from './contents.ts';
 import { getNodeModule, type HostFunction, listHostFunctions } from './host-functions.ts';
 import { Inspection } from './inspection.ts';
 import { findValuesBehind } from './own-code.ts';
@@ -20,6 +20,9 @@ interface Holder {
  * function is remembered by its text, because each variant of a design has new closures.
  */
 const changedBefore = { objects: new WeakSet<object>(), functions: new Set<string>() };
+
+/** Beyond this size, a second process is faster than the record. */
+const MAX_RECORDED_OBJECTS = 50_000;
 
 export class HiddenState {
   /** Whether a function could call `structuredClone` past its stand-in, which is pure but rules out reuse. */
@@ -60,10 +63,14 @@ export class HiddenState {
       const behind = isProxy(object) ? undefined : findValuesBehind(object);
       if (behind) reach(behind, variable);
       else found.push(object);
-      this.isIncomplete ||= !behind && typeof object === 'function' && usesOuterThis(object);
+      this.isIncomplete ||= !behind && hidesState(object);
     };
     reach(roots, 'this');
     while (found.length > 0 && this.suspicion === undefined) {
+      if (variables.size > MAX_RECORDED_OBJECTS) {
+        this.isIncomplete = true;
+        return;
+      }
       const objects = found;
       found = [];
       for (const [index, contents] of readAllContents(objects, inspection).entries()) {

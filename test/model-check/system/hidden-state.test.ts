@@ -224,3 +224,17 @@ test('without an inspector, nothing is reused, and the verdict says that it assu
   ]);
   expect(calls).toBeGreaterThan(3 ** 6);
 });
+
+test('the position of an iterator is not taken to be recorded', async () => {
+  const numbers = range(1000).values();
+  const { covers } = await check(counters(() => numbers.next()));
+  expect(covers.join()).toContain('which the verdict assumes');
+});
+
+test("a proxy may refuse the fields that it does not know", async () => {
+  const limits = new Proxy(
+    { max: 2 },
+    { get: (target, key) => Reflect.get(target, key) ?? assert.fail(String(key)) },
+  );
+  expect((await check(counters((count) => count < limits.max))).verdict).toBe('holds');
+});
