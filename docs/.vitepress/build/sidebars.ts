@@ -23,7 +23,7 @@ const lessons = (...names: string[]): string[] => inDocs(...names.map((name) => 
 const start: Section = {
   Start: [
     'README.md',
-    ...inDocs('install', 'first-acceptor', 'reading-a-report', 'implementations'),
+    ...inDocs('install', 'first-acceptor', 'reading-a-report', 'what-a-pass-misses', 'implementations'),
     'CHANGELOG.md',
     'docs/errata.md',
   ],

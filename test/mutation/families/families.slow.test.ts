@@ -22,7 +22,7 @@ const MAY_PASS = [
   /^replica: proposal.slot !== entry.slot is wrong/,
   // Only a stall: the replica counts a late vote instead of repeating its decision at once.
   /^replica: known.slot === slot is wrong/,
-  // A limit that docs/port-check.md states: the harm needs tens of thousands of slots.
+  // A limit that docs/what-a-pass-misses.md states: the harm needs tens of thousands of slots.
   /wraps (slot|applied) at 16 bits/,
 ];
 
