@@ -22,7 +22,6 @@ const MIN_FAILOVER_MS = 100;
 const REPEATED_RUNS = 10;
 const RUNS_AROUND_A_FIX = 200;
 
-const NEVER_ANSWERS = 'a new cluster without faults answers no request; a server may wait only for its host';
 const NOT_DETERMINISTIC =
   'the same seed gives different runs; expected the servers to take time and random numbers only from their hosts, and to share no variable';
 
@@ -37,10 +36,11 @@ function inTurn<T>(check: () => Promise<T>): Promise<T> {
 /** Measures the service in runs without faults. `failoverMs` is undefined if the service never answers. */
 async function pilot(
   subject: Subject,
-): Promise<{ failoverMs?: number; canChangeMembers: boolean; exception?: Failure }> {
+): Promise<{ failoverMs?: number; canChangeMembers: boolean; exception?: Failure; stall?: string }> {
   const members = subject.servers.includes(3) ? 3 : Math.max(...subject.servers);
   const longest: number[] = [];
   let canChangeMembers = false;
+  let stall = 'its messages never end';
   for (let seed = 0; seed < PILOT_RUNS; seed++) {
     const failoverMs = subject.failoverMs ?? MIN_FAILOVER_MS;
     const cluster = new Cluster(subject, { seed, members, spares: 0, failoverMs });
@@ -54,9 +54,10 @@ async function pilot(
         canChangeMembers,
         exception: { ...violation, length: script.length, scenario: { setup, script } },
       };
+    stall = violation?.message ?? stall;
     canChangeMembers ||= cluster.machines.values().some(({ server }) => server?.changeMembers !== undefined);
   }
-  if (longest.length === 0) return { canChangeMembers };
+  if (longest.length === 0) return { canChangeMembers, stall: `a new cluster does not serve: ${stall}` };
   const median = longest.sort((a, b) => a - b)[longest.length >> 1]!;
   return { failoverMs: subject.failoverMs ?? Number(median.toPrecision(2)), canChangeMembers };
 }
@@ -86,7 +87,7 @@ async function describeFailure(subject: Subject, failure: Failure, advice: strin
 export function assertService(service: unknown): Promise<ServiceReport> {
   return inTurn(async () => {
     const subject = await parseService('assertService', service);
-    const { failoverMs, canChangeMembers, exception } = await pilot(subject);
+    const { failoverMs, canChangeMembers, exception, stall } = await pilot(subject);
     const report: ServiceReport = {
       system: 'service',
       verdict: 'incomplete',
@@ -105,7 +106,7 @@ export function assertService(service: unknown): Promise<ServiceReport> {
       const plan = drawPlan(subject, subject.seed, report.failoverMs, canChangeMembers);
       throw await reportViolation(subject, report, plan, exception);
     }
-    if (failoverMs === undefined) report.gaps.push(NEVER_ANSWERS);
+    if (stall) report.gaps.push(stall);
     else await sample(subject, report, canChangeMembers);
 
     if (report.gaps.length > 0)
@@ -196,10 +197,10 @@ export function assertServiceFixed(
     const { seed, run: scenario } = parseInput(Saved, saved, place).violation;
     const { script } = scenario;
     const subject = await parseService('assertFixed', service);
-    const { failoverMs, canChangeMembers, exception } = await pilot(subject);
+    const { failoverMs, canChangeMembers, exception, stall } = await pilot(subject);
     const advice = `${place([])}: the service still fails.`;
     if (exception) throw await describeFailure(subject, exception, advice);
-    if (failoverMs === undefined) throw new Error(`${place([])}: ${NEVER_ANSWERS}`);
+    if (failoverMs === undefined) throw new Error(`${place([])}: ${stall}`);
     // A fix may have made the failover slower.
     const setup = { ...scenario.setup, failoverMs: Math.max(failoverMs, scenario.setup.failoverMs) };
     const expectNoFailure = async (next: Scenario) => {

@@ -12,7 +12,7 @@ import { Setup, Step } from './steps.ts';
 import type { ServiceProperty } from './types.ts';
 
 const MAX_LINE_LENGTH = 240;
-const MAX_SHOWN_STEPS = 300;
+const MAX_SHOWN_STEPS = 1000;
 const SHOWN_STEPS_OF_STALL = 15;
 
 /** The part of a report that `assertFixed` reads. */

@@ -25,7 +25,11 @@ test('a pass says what it has reached, and the same seed gives the same report',
 
 test.each([
   ['a goal that no run reaches', { ...createCounter(), goals: ['flew'] }, 'no run has reached "flew"'],
-  ['a service that never answers', createCounter(() => ({ request() {} })), 'answers no request'],
+  [
+    'a service that never answers',
+    createCounter(() => ({ request() {} })),
+    'does not serve: no server answers the request',
+  ],
 ])('%s makes the sample incomplete', async (_, service, reason) => {
   const { message, report } = await failureOf(service);
   expect([report.verdict, message]).toEqual(['incomplete', expect.stringContaining(reason)]);
