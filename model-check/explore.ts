@@ -9,6 +9,7 @@ import {
   buildReport,
   type CountedSearch,
   type DecidedReachability,
+  type NamedReview,
   reviewSearch,
 } from './search/build-report.ts';
 import { createRecordedSearch, resumeSearch } from './search/checkpoint.ts';
@@ -16,6 +17,7 @@ import { createThrottledYield } from './search/pacing.ts';
 import { ParallelSearch } from './search/parallel-search.ts';
 import type { SpillPolicy } from './search/spill.ts';
 import { type CheckContext, SearchRunner } from './search-runner.ts';
+import { listReviewedStates } from './slot-search/slot-review.ts';
 import { SlotSearch } from './slot-search/slot-search.ts';
 import { UnsuitedToSlots } from './slot-search/slot-space.ts';
 import { listHandlers } from './slot-search/translation.ts';
@@ -129,12 +131,13 @@ export async function concludeSearch<S, M extends Envelope, E>(
   const recordings =
     search.violated.length > 0 || stopped?.kind === 'interrupt' ? undefined : context.recordings;
   // The review comes first, because it can name the cause of what the test for purity sees only as a difference.
-  const reviewAll = () => reviewSearch(search, { ...options, properties: context.properties }, recordings);
-  let review = await reviewAll();
-  // A search by slots shows the review only some of its states, and a warning may be about what the others have.
+  let review!: NamedReview;
   const accepted = [...(search.system.acceptedWarnings ?? []), ...(options.acceptedWarnings ?? [])];
-  const hasWarning = review.warnings.some(({ name }) => !accepted.includes(name));
-  if (hasWarning && search instanceof SlotSearch && search.showAllStates()) review = await reviewAll();
+  // A search by slots may first show the review only some of its states, and a warning may be about what the others have.
+  for (const shown of search instanceof SlotSearch ? listReviewedStates(search) : [{}]) {
+    review = await reviewSearch(search, { ...options, properties: context.properties }, recordings, shown);
+    if (review.warnings.every(({ name }) => accepted.includes(name))) break;
+  }
   const { bytes } = search;
   const limitReached = () => limits.reasonToStopReplay(bytes);
   // A search that a violation has stopped claims of no property that it holds, and a user is waiting for the run.

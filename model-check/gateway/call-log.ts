@@ -4,7 +4,7 @@ import { isSameJson } from '../json/equality.ts';
 import { isLostInCopy } from '../json/plain-data.ts';
 import type { HostWatch } from '../purity/host-functions.ts';
 import { withoutReuse } from '../purity/reuse.ts';
-import { ImpureFunction, SystemError, toSystemError } from '../system/system-error.ts';
+import { ImpureFunction, OrderDependence, SystemError, toSystemError } from '../system/system-error.ts';
 import { noteSystemCall } from './call-count.ts';
 
 /**
@@ -239,9 +239,7 @@ export class CallLog {
       tries.every(() => respondsAgainWith(callee, response, args)) &&
       !tries.some(() => this.repeatsCorrectly(suspect, new WritableCopies(/* isReversed */ true)))
     )
-      throw new SystemError(
-        `${description}: the result depends on the order of an object's keys; equal values must give the same result, so sort what Object.keys, Object.values or Object.entries returns, and what a Set or a Map lists`,
-      );
+      throw new OrderDependence(description);
     throw new ImpureFunction(
       `${description}: a repeated call returned a different result; the function must be pure and depend only on its arguments`,
     );

@@ -53,15 +53,18 @@ interface ReviewedCheck extends Pick<WarningPolicy, 'acceptedWarnings'> {
  * Lets the system look back at its search.
  *
  * @param recordings receives a sample of the search, which the fresh realm reviews again
+ * @param shown replaces what the tables say, if they lack most states
  */
 export async function reviewSearch<S, M extends Envelope, E>(
   search: ReviewedSearch<S, M, E>,
   { properties, acceptedWarnings = [] }: ReviewedCheck,
   recordings: Recordings | undefined,
+  shown: Partial<Explored<S, M, E>> = {},
 ): Promise<NamedReview> {
   const { system } = search;
   const explored = {
     ...summarizeExploration(search),
+    ...shown,
     properties,
     acceptedWarnings: [...(system.acceptedWarnings ?? []), ...acceptedWarnings],
   };

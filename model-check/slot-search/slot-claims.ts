@@ -1,7 +1,7 @@
 import { type PropertyChecker, recordDepth, type TrackedProperty } from '../properties/property-checker.ts';
 import { findGlobalStep } from '../protocol/parts/claims.ts';
 import type { Any } from '../protocol/parts/types.ts';
-import type { Trie, Tries } from '../slots/tries.ts';
+import type { Trie } from '../slots/tries.ts';
 import type { SlotSpace } from './slot-space.ts';
 import type { AnySystem } from './translation.ts';
 
@@ -21,14 +21,12 @@ export class SlotClaims {
   /** All tries that take one state. */
   readonly stateTests: readonly Trie[];
   private readonly space: SlotSpace;
-  private readonly tries: Tries;
   /** The vectors before and after a step. */
   private readonly pair: Int32Array;
 
   /** @param system the system whose functions are not wrapped, since the gateway would keep the proxies */
   constructor(system: AnySystem, space: SlotSpace, checker: PropertyChecker<Any, Any, Any>) {
     this.space = space;
-    this.tries = space.tries;
     this.pair = new Int32Array(2 * space.width);
     for (const [index, property] of system.properties.entries()) {
       const { name, clauses = [], finalStates } = property;
@@ -49,14 +47,14 @@ export class SlotClaims {
   }
 
   isBeyondConstraints(vector: Int32Array): boolean {
-    return this.constraints.some((trie) => this.tries.evaluate(trie, vector) === 0);
+    return this.constraints.some((trie) => !this.space.passes(trie, vector));
   }
 
   /** Records the violations and the reached goals in a new state. */
   checkState(vector: Int32Array, depth: number): void {
     for (let index = 0; index < this.onStates.length; index++) {
       const { tracked, trie } = this.onStates[index]!;
-      if (this.tries.evaluate(trie, vector) === 1) recordDepth(tracked, depth);
+      if (this.space.passes(trie, vector)) recordDepth(tracked, depth);
     }
   }
 
@@ -72,9 +70,8 @@ export class SlotClaims {
   /** Returns whether the state violates a property or reaches a goal. The space must just have expanded the state. */
   isViolatedIn(property: TrackedProperty, vector: Int32Array): boolean {
     return (
-      this.onStates.some(
-        ({ tracked, trie }) => tracked === property && this.tries.evaluate(trie, vector) === 1,
-      ) || this.onDeadEnds.some((claim) => claim.tracked === property && this.isDeadlock(claim, vector))
+      this.onStates.some(({ tracked, trie }) => tracked === property && this.space.passes(trie, vector)) ||
+      this.onDeadEnds.some((claim) => claim.tracked === property && this.isDeadlock(claim, vector))
     );
   }
 
@@ -82,7 +79,7 @@ export class SlotClaims {
     const { steps, handlers } = this.space;
     for (let step = 0; step < steps.length; step = steps.data[step + 1]!)
       if (handlers[steps.data[step]!]!.kind !== 'crash') return false;
-    return this.tries.evaluate(trie, vector) === 0 && !this.isBeyondConstraints(vector);
+    return !this.space.passes(trie, vector) && !this.isBeyondConstraints(vector);
   }
 
   /** The space must just have expanded the state. */
@@ -95,7 +92,7 @@ export class SlotClaims {
       pair.copyWithin(width, 0, width);
       for (let word = step + 2; word < data[step + 1]!; word += 2)
         pair[width + data[word]!] = data[word + 1]!;
-      if (this.tries.evaluate(trie, pair) === 1) return true;
+      if (this.space.passes(trie, pair)) return true;
     }
     return false;
   }

@@ -7,6 +7,7 @@ import type { Any } from '../protocol/parts/types.ts';
 import { type Reuse, withoutTries } from '../purity/reuse.ts';
 import { actionEventOf } from '../report/describe-step.ts';
 import type { LocalStep, Predicate, Property } from '../system/system.ts';
+import { OrderDependence } from '../system/system-error.ts';
 import { createAuditSchedule } from './audit.ts';
 import type { SlotClaims } from './slot-claims.ts';
 import type { SlotSpace } from './slot-space.ts';
@@ -133,11 +134,13 @@ class SlotGraph implements SubstituteGraph<Any, Any, Any> {
     return (state) => {
       const expected = isAuditDue(callCount++) ? testInGraph(this.toGraphState(state)) : undefined;
       try {
-        const holds = this.space.tries.evaluate(trie, this.load(state)) === 1;
+        const holds = this.space.passes(trie, this.load(state));
         if (holds === (expected ?? holds)) return holds;
-      } catch {
+      } catch (error) {
         // Only the gateway can say what is wrong with the predicate.
         testInGraph(this.toGraphState(state));
+        this.reuse.confirm();
+        if (error instanceof OrderDependence) throw error;
       }
       return this.reuse.refute();
     };

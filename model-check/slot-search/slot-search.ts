@@ -7,7 +7,9 @@ import { swapChanges } from '../slots/tries.ts';
 import { Layout } from '../states/layout.ts';
 import { initialActorStates } from '../system/initial-states.ts';
 import type { Envelope, System } from '../system/system.ts';
+import { OrderDependence } from '../system/system-error.ts';
 import { agreesWithTables, createAuditSchedule, explainFailure } from './audit.ts';
+import { EvenSample } from './even-sample.ts';
 import { wouldTablesPay } from './hand-over.ts';
 import { SlotClaims } from './slot-claims.ts';
 import { SlotSpace, UnsuitedToSlots } from './slot-space.ts';
@@ -16,31 +18,39 @@ import type { AnySystem, Handler } from './translation.ts';
 /** The hidden state is compared whenever the number of expanded states has grown by this factor. */
 const COMPARISON_SPACING = 64;
 
-/** Returns the number of states from one test of the order of keys to the next. */
-const spacingOfKeyTests = (expanded: number): number => (expanded < 512 ? 1 : expanded < 4096 ? 7 : 127);
+const MAX_SAMPLED_STATES = 1024;
+
+/** Returns the number of states from one test for writes by the claims to the next. */
+const spacingOfWriteTests = (expanded: number): number => (expanded < 512 ? 1 : expanded < 4096 ? 7 : 127);
 
 /**
  * Explores a design without messages whose states are vectors of slots. The tables of the general search would have an
  * entry for each state of a large record, whereas a trie has one for each combination of values that a handler reads.
  *
- * The inherited tables get only a few states: those that are audited (audit.ts), those in which a slot first has some
- * value, for the review, and those of a counterexample.
+ * The inherited tables get only a few states: those that are audited (audit.ts), and those of a counterexample.
  */
 export class SlotSearch<S, M extends Envelope, E> extends BreadthFirstSearch<S, M, E> {
   readonly space: SlotSpace;
   readonly claims: SlotClaims;
   readonly reuse: Reuse;
+  /** For the review: the states in which a slot first has some value, or in which a handler first fires. */
+  notableStates: Int32Array[] = [];
+  sampledStates = new EvenSample(MAX_SAMPLED_STATES);
   private readonly declared: AnySystem;
   /** The state that is being expanded or checked. */
   private readonly vector: Int32Array;
   private successorRecord = new Int32Array(0);
   /** The number of transitions of each handler. */
   private readonly firings: number[];
-  /** For each field, 1 for each value that a state in the inherited tables has. */
-  private shownValues: IntArray[] = [];
+  /** For each field, 1 for each value that a notable state has. */
+  private notedValues: IntArray[] = [];
   private readonly isAuditDue = createAuditSchedule();
   /** The numbers of expanded states at which each kind of test is next due. */
-  private readonly due = { keyTest: 0, comparison: COMPARISON_SPACING, handOver: this.tuning.handOverStates };
+  private readonly due = {
+    writeTest: 0,
+    comparison: COMPARISON_SPACING,
+    handOver: this.tuning.handOverStates,
+  };
 
   constructor(
     declared: System<S, M, E>,
@@ -78,7 +88,10 @@ export class SlotSearch<S, M extends Envelope, E> extends BreadthFirstSearch<S, 
     const { space, layout, vector } = this;
     this.depth = -1;
     this.firings.fill(0);
-    this.shownValues = Array.from(vector, () => new IntArray());
+    this.notedValues = Array.from(vector, () => new IntArray());
+    this.notableStates = [];
+    this.sampledStates = new EvenSample(MAX_SAMPLED_STATES);
+    space.witnesses.clear();
     this.currentRecord = new Int32Array(this.queue.recordWords);
     this.successorRecord = this.currentRecord.slice();
     this.explainingFailures(() => {
@@ -119,6 +132,8 @@ export class SlotSearch<S, M extends Envelope, E> extends BreadthFirstSearch<S, 
         throw error;
       this.reuse.confirm();
       explainFailure(this.declared, this.space, this.vector);
+      // The general search tests the order of keys only in a sample of its calls, and so may miss this state.
+      if (error instanceof OrderDependence) throw error;
       this.reuse.refute();
     }
   }
@@ -129,7 +144,7 @@ export class SlotSearch<S, M extends Envelope, E> extends BreadthFirstSearch<S, 
     layout.unpack(this.queue.read(this.cursor, this.currentRecord), 0, vector);
     if (claims.constraints.length > 0 && claims.isBeyondConstraints(vector)) return;
     this.runDueTests();
-    space.expand(vector);
+    space.expand(vector, /* testsOrder */ true);
     claims.checkSteps(vector, this.depth);
     if (steps.length === 0) this.addDeadEnds(1);
 
@@ -137,7 +152,7 @@ export class SlotSearch<S, M extends Envelope, E> extends BreadthFirstSearch<S, 
     for (let step = 0; step < steps.length; step = data[step + 1]!) {
       const end = data[step + 1]!;
       this.transitions += 1;
-      if (this.firings[data[step]!]!++ === 0) this.show(vector);
+      if (this.firings[data[step]!]!++ === 0) this.note(vector);
       if (!this.states.add(this.packSuccessor(step))) continue;
       swapChanges(data, step + 2, end, vector);
       this.addNewState();
@@ -166,26 +181,17 @@ export class SlotSearch<S, M extends Envelope, E> extends BreadthFirstSearch<S, 
 
   /** Adds the state that is in `vector` and in `successorRecord`. */
   private addNewState(): void {
-    const { vector, shownValues } = this;
+    const { vector, notedValues } = this;
     this.addCandidates(this.successorRecord);
     this.claims.checkState(vector, this.depth + 1);
+    this.sampledStates.offer(vector);
     for (let field = 0; field < vector.length; field++)
-      if (shownValues[field]!.get(vector[field]!) === 0) this.show(vector);
+      if (notedValues[field]!.get(vector[field]!) === 0) this.note(vector);
   }
 
-  /** Adds the actors' states to those that the review gets. */
-  private show(vector: Int32Array): void {
-    for (const [actor, state] of this.space.decode(vector).entries())
-      this.tabulation.actors[actor]!.states.id(state as S, state as S);
-    for (let field = 0; field < vector.length; field++) this.shownValues[field]!.put(vector[field]!, 1);
-  }
-
-  /** Shows the review all states, and returns false if the search no longer has them. */
-  showAllStates(): boolean {
-    if (!this.queue.hasAllStates) return false;
-    for (const depth of this.levels.keys())
-      this.forEachState(depth, /* onlyExpanded */ false, (vector) => this.show(vector));
-    return true;
+  private note(vector: Int32Array): void {
+    this.notableStates.push(vector.slice());
+    for (let field = 0; field < vector.length; field++) this.notedValues[field]!.put(vector[field]!, 1);
   }
 
   private runDueTests(): void {
@@ -197,10 +203,9 @@ export class SlotSearch<S, M extends Envelope, E> extends BreadthFirstSearch<S, 
     if (this.tuning.auditsSlots && this.isAuditDue(cursor)) {
       if (!agreesWithTables(this, this.space, claims, vector)) throw new Error('the audit has failed');
     }
-    if (cursor >= due.keyTest) {
-      due.keyTest = cursor + spacingOfKeyTests(cursor);
-      if (!this.space.ignoresOrderOfKeys(vector, claims.stateTests))
-        throw new Error('the order of keys matters');
+    if (cursor >= due.writeTest) {
+      due.writeTest = cursor + spacingOfWriteTests(cursor);
+      for (const test of claims.stateTests) this.space.passes(test, vector, /* needsTwin */ true);
     }
     if (cursor >= due.handOver) {
       due.handOver = Infinity;

@@ -1,14 +1,19 @@
 /** The states and steps of a design without messages, as vectors of slots. The last field counts the crashes. */
 import { IntArray } from '../containers/int-array.ts';
 import { validateBoolean, validateViolation } from '../gateway/results.ts';
+import { canonical } from '../json/canonical.ts';
+import { copyJson } from '../json/draft.ts';
 import { isSameJson } from '../json/equality.ts';
 import { freezeLike } from '../json/sharing.ts';
 import type { Any } from '../protocol/parts/types.ts';
-import type { Reuse } from '../purity/reuse.ts';
-import { Slots } from '../slots/slots.ts';
+import { type Reuse, ReuseRefuted } from '../purity/reuse.ts';
+import { assertValueAroundProxies } from '../slots/proxies.ts';
+import { ShapeChange, Slots } from '../slots/slots.ts';
 import { swapChanges, type Trie, Tries } from '../slots/tries.ts';
 import type { Clause, Fact, Predicate, Property } from '../system/system.ts';
+import { OrderDependence } from '../system/system-error.ts';
 import { type AnySystem, findActors, type Handler } from './translation.ts';
+import { Witnesses } from './witnesses.ts';
 
 /** Ends a search by slots, so that the general search takes over. */
 export class UnsuitedToSlots extends Error {}
@@ -33,12 +38,14 @@ export class SlotSpace {
    * field and its new value.
    */
   readonly steps = new IntArray();
+  readonly witnesses = new Witnesses();
 
   private readonly system: AnySystem;
   private readonly crashBudget: number;
   private readonly handlerTries: readonly Trie[];
   /** The *twin* of a trie has the runs with the keys in reverse order, so that comparing the two seldom needs a run. */
   private readonly twins = new Map<Trie, Trie>();
+  private readonly twinSteps = new IntArray();
 
   constructor(
     system: AnySystem,
@@ -54,6 +61,7 @@ export class SlotSpace {
       this.slots.addActor(this.initials.map((states) => states[actor]));
     this.width = this.slots.width + 1;
     this.tries = new Tries(this.slots, reuse);
+    this.tries.onRun = (trie, course, vector) => this.witnesses.add(trie, course, vector);
     this.handlerTries = handlers.map(({ actors, runs }) =>
       this.tries.add({
         place: runs.description,
@@ -84,39 +92,67 @@ export class SlotSpace {
    * Finds the `steps` that change a state. As in the general search, each alternative of a step or of a crash counts,
    * but the alternatives of an action count once for each result.
    *
-   * @throws ShapeChange, UnsuitedToSlots, or a handler's exception
+   * @param testsOrder whether to compare each handler that can notice the order of keys with its twin
+   * @throws ShapeChange, UnsuitedToSlots, OrderDependence, or a handler's exception
    */
-  expand(vector: Int32Array, usesTwins = false): void {
-    const { handlers, tries, steps } = this;
-    const { leaves } = tries;
-    const crashField = this.width - 1;
+  expand(vector: Int32Array, testsOrder = false): void {
+    const { handlers, steps } = this;
+    const canCrash = vector[this.width - 1]! < this.crashBudget;
     steps.length = 0;
     for (let handler = 0; handler < handlers.length; handler++) {
-      const { kind } = handlers[handler]!;
-      const isCrash = kind === 'crash';
-      if (isCrash && vector[crashField]! >= this.crashBudget) continue;
+      if (!canCrash && handlers[handler]!.kind === 'crash') continue;
       const trie = this.handlerTries[handler]!;
-      tries.follow(usesTwins && trie.hasSeenOrder ? this.twinOf(trie) : trie, vector);
       const first = steps.length;
-      const seen = kind === 'action' && leaves.length > MAX_SCANNED_WAYS ? new Set<string>() : undefined;
-      for (let index = 0; index < leaves.length; index++) {
-        const leaf = leaves.data[index]!;
-        const result = tries.resultOf(leaf);
-        // The verdict names the crashes that an empty `choose` rules out, which only the general search records.
-        if (result === Result.sent || (isCrash && result === Result.hadNoOption)) throw new UnsuitedToSlots();
-        if (!isCrash && !tries.hasWrites(leaf)) continue;
-        const start = steps.push(handler);
-        steps.push(0);
-        tries.appendChanges(leaf, vector, steps);
-        if (isCrash) {
-          steps.push(crashField);
-          steps.push(vector[crashField]! + 1);
-        }
-        steps.data[start + 1] = steps.length;
-        const isIdle = steps.length === start + 2;
-        if (isIdle || (kind === 'action' && isRepeated(steps, first, start, seen))) steps.length = start;
-      }
+      this.tries.follow(trie, vector);
+      this.appendSteps(handler, vector, steps);
+      if (testsOrder && trie.hasSeenOrder && !this.hasStepsOfTwin(handler, vector, first))
+        throw this.blameOrder(trie, vector);
     }
+  }
+
+  /** Appends the steps of the leaves that the tries have just reached. */
+  private appendSteps(handler: number, vector: Int32Array, steps: IntArray): void {
+    const { tries } = this;
+    const { leaves } = tries;
+    const { kind } = this.handlers[handler]!;
+    const isCrash = kind === 'crash';
+    const crashField = this.width - 1;
+    const first = steps.length;
+    const seen = kind === 'action' && leaves.length > MAX_SCANNED_WAYS ? new Set<string>() : undefined;
+    for (let index = 0; index < leaves.length; index++) {
+      const leaf = leaves.data[index]!;
+      const result = tries.resultOf(leaf);
+      // The verdict names the crashes that an empty `choose` rules out, which only the general search records.
+      if (result === Result.sent || (isCrash && result === Result.hadNoOption)) throw new UnsuitedToSlots();
+      if (!isCrash && !tries.hasWrites(leaf)) continue;
+      const start = steps.push(handler);
+      steps.push(0);
+      tries.appendChanges(leaf, vector, steps);
+      if (isCrash) {
+        steps.push(crashField);
+        steps.push(vector[crashField]! + 1);
+      }
+      steps.data[start + 1] = steps.length;
+      const isIdle = steps.length === start + 2;
+      if (isIdle || (kind === 'action' && isRepeated(steps, first, start, seen))) steps.length = start;
+    }
+  }
+
+  /** Returns whether the `steps` from `first` on have the same results as those of the handler's twin. */
+  private hasStepsOfTwin(handler: number, vector: Int32Array, first: number): boolean {
+    const { steps, twinSteps } = this;
+    twinSteps.length = 0;
+    try {
+      this.tries.follow(this.twinOf(this.handlerTries[handler]!), vector);
+      this.appendSteps(handler, vector, twinSteps);
+    } catch (error) {
+      if (error instanceof ShapeChange || error instanceof ReuseRefuted) throw error;
+      return false;
+    }
+    return (
+      hashSteps(steps, first) === hashSteps(twinSteps, 0) ||
+      listChanges(steps, first).symmetricDifference(listChanges(twinSteps, 0)).size === 0
+    );
   }
 
   /** Returns whether one of the `steps` leads to a state that passes a test. The test gets the changed `vector`. */
@@ -131,31 +167,52 @@ export class SlotSpace {
     return false;
   }
 
-  /** Returns whether the handlers and some tests of states give the same results with the keys in reverse order. */
-  ignoresOrderOfKeys(vector: Int32Array, tests: readonly Trie[]): boolean {
-    const { tries, steps } = this;
-    const hashSteps = (usesTwins: boolean) => {
-      this.expand(vector, usesTwins);
-      let sum = 0;
-      for (let step = 0; step < steps.length; step = steps.data[step + 1]!) {
-        let hash = steps.data[step]! + 1;
-        for (let word = step + 2; word < steps.data[step + 1]!; word++)
-          hash = Math.imul(hash ^ (hash >>> 15), 0x9e3779b1) + steps.data[word]!;
-        sum = (sum + Math.imul(hash ^ (hash >>> 15), 0x85ebca6b)) | 0;
-      }
-      return sum;
-    };
-    const agreesWithTwin = (test: Trie) => {
-      const result = tries.evaluate(test, vector);
-      if (result !== tries.evaluate(this.twinOf(test), vector)) return false;
-      // A write to a frozen value fails silently in sloppy mode, but the twin gets writable values.
-      steps.length = 0;
-      tries.appendChanges(tries.leaves.data[0]!, vector, steps);
-      return steps.length === 0;
-    };
-    const expected = hashSteps(/* usesTwins */ false);
-    const needsTwins = this.handlerTries.some(({ hasSeenOrder }) => hasSeenOrder);
-    return (!needsTwins || expected === hashSteps(/* usesTwins */ true)) && tests.every(agreesWithTwin);
+  /**
+   * Returns whether the result of a test is 1. The twin may read other slots than the test does, so the two are
+   * compared in every state, and not only where the test makes a new run.
+   *
+   * @param needsTwin whether to run the twin even if the test cannot notice the order of keys
+   * @throws OrderDependence, or the test's exception
+   */
+  passes(test: Trie, vector: Int32Array, needsTwin = false): boolean {
+    const { tries, twinSteps } = this;
+    const result = tries.evaluate(test, vector);
+    if (!test.hasSeenOrder && !needsTwin) return result === 1;
+    try {
+      if (tries.evaluate(this.twinOf(test), vector) !== result) throw new Error('the twin disagrees');
+    } catch (error) {
+      if (error instanceof ShapeChange || error instanceof ReuseRefuted) throw error;
+      // A comparison by identity may be the cause too, since only the twin gets copies.
+      const [sorted, reversed] = [false, true].map((isReversed) =>
+        this.runOnCopies(test, vector, isReversed),
+      );
+      throw sorted === reversed ? error : this.blameOrder(test, vector);
+    }
+    // A write to a frozen value fails silently in sloppy mode, but the twin gets writable values.
+    twinSteps.length = 0;
+    tries.appendChanges(tries.leaves.data[0]!, vector, twinSteps);
+    if (twinSteps.length > 0) throw new Error('the test modifies its arguments');
+    return result === 1;
+  }
+
+  /** Returns undefined if the test throws. */
+  private runOnCopies(test: Trie, vector: Int32Array, isReversed: boolean): number | undefined {
+    try {
+      return test.routine.run(copyJson(this.decodeArguments(test, vector), isReversed), this.tries.context);
+    } catch {
+      return undefined;
+    }
+  }
+
+  private blameOrder(trie: Trie, vector: Int32Array): OrderDependence {
+    const states = this.decodeArguments(trie, vector).map(canonical);
+    return new OrderDependence(`${trie.routine.place} in state ${states.join(', ')}`);
+  }
+
+  private decodeArguments({ routine }: Trie, vector: Int32Array): unknown[] {
+    return routine.actors.map((actor) =>
+      actor < 0 ? this.slots.decode(~actor, vector.subarray(this.width)) : this.slots.decode(actor, vector),
+    );
   }
 
   private twinOf(trie: Trie): Trie {
@@ -210,6 +267,7 @@ export class SlotSpace {
         const views = new Array<unknown>(fact.of.length);
         for (let position = 0; position < views.length; position++)
           views[position] = fact.view({ state: states[argument++], sent: NOTHING_SENT }, fact.of[position]!);
+        for (const view of views) assertValueAroundProxies(view);
         values[index] = fact.combine(views);
       }
       return Number(test(values));
@@ -217,6 +275,26 @@ export class SlotSpace {
     const allActors = comparesStates ? [...actors, ...actors.map((actor) => ~actor)] : actors;
     return this.tries.add({ place: `"${name}"`, actors: allActors, isReadOnly: true, run });
   }
+}
+
+/** Returns a hash of the steps from `first` on that does not depend on their order. */
+function hashSteps({ data, length }: IntArray, first: number): number {
+  let sum = 0;
+  for (let step = first; step < length; step = data[step + 1]!) {
+    let hash = 1;
+    for (let word = step + 2; word < data[step + 1]!; word++)
+      hash = Math.imul(hash ^ (hash >>> 15), 0x9e3779b1) + data[word]!;
+    hash = Math.imul(hash ^ (hash >>> 15), 0x85ebca6b);
+    sum = (sum + (hash ^ (hash >>> 13))) | 0;
+  }
+  return sum;
+}
+
+function listChanges({ data, length }: IntArray, first: number): Set<string> {
+  const changes = new Set<string>();
+  for (let step = first; step < length; step = data[step + 1]!)
+    changes.add(data.subarray(step + 2, data[step + 1]!).join());
+  return changes;
 }
 
 /** Returns whether the step at `last` has the same changes as one of the steps from `first` on. */

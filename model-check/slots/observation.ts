@@ -7,7 +7,8 @@ import { IntArray } from '../containers/int-array.ts';
 import { copyJson, Draft } from '../json/draft.ts';
 import { assertSurvivesCopy } from '../json/plain-data.ts';
 import { LENGTH, type ListFunctions } from './list-functions.ts';
-import { type Branch, type Part, ShapeChange, Slot } from './slots.ts';
+import { createProxy } from './proxies.ts';
+import { type Branch, listFields, type Part, ShapeChange, Slot } from './slots.ts';
 
 /** Says how a function gets its arguments. Its runs update the last three fields. */
 export interface Access {
@@ -27,6 +28,8 @@ export const FIRST_QUESTION = -3;
 
 const ABORT = new Error('the run cannot be observed, and is made again');
 
+const mix = (hash: number, word: number): number => (Math.imul(hash ^ (hash >>> 15), 0x9e3779b1) + word) | 0;
+
 /** The state of the current run, which all handles share. */
 export class Observation {
   readonly lists: ListFunctions;
@@ -38,6 +41,8 @@ export class Observation {
   /** Pairs of a field and the id of its new value, or the complement of the number of a change. */
   readonly writes = new IntArray();
   isAborted = false;
+  /** A hash of the reads that are not in the log, which are those of branches and of absent fields. */
+  private otherReads = 0;
 
   constructor(lists: ListFunctions) {
     this.lists = lists;
@@ -50,6 +55,20 @@ export class Observation {
     this.log.length = 0;
     this.writes.length = 0;
     this.isAborted = false;
+    this.otherReads = 1;
+  }
+
+  noteOtherRead(code: number): void {
+    this.otherReads = mix(this.otherReads, code);
+  }
+
+  /** Returns a hash of the run's *course*: which parts it has read and written, regardless of their values. */
+  hashCourse(): number {
+    const { log, writes } = this;
+    let hash = this.otherReads;
+    for (let index = 0; index < log.length; index++) hash = mix(hash, log.data[index]!);
+    for (let index = 0; index < writes.length; index += 2) hash = mix(hash, writes.data[index]!);
+    return mix(hash, 0);
   }
 
   /** Ends the run, unless it has ended already and a timer is using its proxies. */
@@ -142,6 +161,7 @@ class BranchHandle extends Handle {
   /** The children that the run has read or assigned. */
   touched: Handle[] = [];
   private readonly branch: Branch;
+  private readonly firstField: number;
   private readonly children: Map<string | symbol, Handle>;
   private readonly proxy: object;
 
@@ -149,6 +169,7 @@ class BranchHandle extends Handle {
     super(run, parent);
     const { keys, isList } = branch;
     this.branch = branch;
+    this.firstField = offset + listFields(branch)[0]!;
     const children = new Map<string | symbol, Handle>(
       keys.map((key, index) => [key, createHandle(branch.children[index]!, run, offset, this)]),
     );
@@ -161,11 +182,12 @@ class BranchHandle extends Handle {
     const [sortedKeys, reversedKeys] = [orderKeys(keys), orderKeys(keys.toReversed())];
     const isInherited = (key: string | symbol) => key !== Symbol.toStringTag && key in target;
 
-    this.proxy = new Proxy(target, {
+    this.proxy = createProxy(target, {
       ...trapAll(abort),
       get: (_, key, receiver) => {
         const child = children.get(key);
         if (child) return child.read();
+        if (!(key in target)) run.noteOtherRead(-1);
         return key === Symbol.toStringTag ? undefined : Reflect.get(target, key, receiver);
       },
       set: (_, key, value, receiver) => {
@@ -196,6 +218,7 @@ class BranchHandle extends Handle {
   }
 
   protected open(): unknown {
+    this.run.noteOtherRead(this.firstField);
     return this.proxy;
   }
 
@@ -314,7 +337,7 @@ class LazyList {
       list.shiftCount += 1;
       return first;
     }
-    this.proxy = new Proxy(createTarget(/* isList */ true, abort), {
+    this.proxy = createProxy(createTarget(/* isList */ true, abort), {
       ...trapAll(abort),
       has: abort,
       ownKeys: () => abort() || ['length'],

@@ -59,6 +59,8 @@ const MAX_LEAVES_PER_CALL = 1_000_000;
 export class Tries {
   /** The leaves that the latest call of `follow` has reached, in the order of their options. */
   readonly leaves = new IntArray();
+  /** Is told of each run that a trie has lacked. */
+  onRun: ((trie: Trie, course: number, vector: Int32Array) => void) | undefined;
   readonly slots: Slots;
   private readonly reuse: Reuse;
   private code = new IntArray();
@@ -203,6 +205,7 @@ export class Tries {
   /** Makes a run, and adds the reads that are not yet on its path. Runs need not read in the same order. */
   private learn(trie: Trie, parent: number, parentKey: number): number {
     const result = this.observe(trie);
+    if (!trie.isReversed) this.onRun?.(trie, this.observation.hashCourse(), this.vector);
     const { log, writes } = this.observation;
     // No other state has the same values in all slots, so such a run would never be looked up again.
     if (trie.isReadOnly && writes.length === 0 && this.hasReadAllSlots(log))
@@ -335,7 +338,7 @@ export class Tries {
     return result;
   }
 
-  private readonly context: RunContext = {
+  readonly context: RunContext = {
     indexes: this.indexes,
     noteChoice: (call, optionCount) => {
       if (call < this.indexes.length) return;

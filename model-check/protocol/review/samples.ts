@@ -13,7 +13,15 @@ import { readOperations } from '../parts/linearizable.ts';
 import type { ProtocolParts } from '../parts/parts.ts';
 import type { Any, AnyMessage, Send, View } from '../parts/types.ts';
 
-export type Search = Explored<Any, AnyMessage, Any>;
+export interface Search extends Explored<Any, AnyMessage, Any> {
+  /** After a search by slots, returns the states from which to sample calls in place of `statesOf`. */
+  statesToTry?(actor: string): readonly Any[];
+  /**
+   * After a search by slots, returns the states of some actors in up to `count` states in which the function at `place`
+   * has read a new combination of values. For `everyStep`, the states after the step follow those before it.
+   */
+  witnessesOf?(place: string, actors: readonly string[], count: number): Any[][];
+}
 
 /** The number of steps of the search that are tried again. */
 const SAMPLED_STEPS = 100;
@@ -91,11 +99,14 @@ function sampleCombinations(lists: readonly (readonly Any[])[], count: number): 
   );
 }
 
+const listStatesToTry = (explored: Search, actors: readonly string[]) =>
+  actors.map((name) => explored.statesToTry?.(name) ?? explored.statesOf(name));
+
 const sampleStates = (explored: Search, actors: readonly string[], count: number) =>
-  sampleCombinations(
-    actors.map((name) => explored.statesOf(name)),
-    count,
-  );
+  sampleCombinations(listStatesToTry(explored, actors), count);
+
+const sampleWitnesses = (explored: Search, place: string, actors: readonly string[], count: number) =>
+  explored.witnessesOf?.(place, actors, count) ?? [];
 
 function listHandlerTrials({ actors, actions }: ProtocolParts, explored: Search): Trial[] {
   const handlerCount = actions.length + actors.flatMap(({ rules = [] }) => rules).length;
@@ -103,10 +114,12 @@ function listHandlerTrials({ actors, actions }: ProtocolParts, explored: Search)
   const trials: Trial[] = [];
   const addSamples = (trial: Omit<Trial, 'states'>, inputs: readonly Trial['input'][] = [undefined]) => {
     for (const [input, ...states] of sampleCombinations(
-      [inputs, ...trial.of.map((name) => explored.statesOf(name))],
+      [inputs, ...listStatesToTry(explored, trial.of)],
       count,
     ))
       trials.push({ ...trial, input, states });
+    for (const states of sampleWitnesses(explored, trial.place, trial.of, count))
+      trials.push({ ...trial, states });
   };
   const steps = explored.sampleSteps(SAMPLED_STEPS).filter((step) => !isFault(step) && !actionEventOf(step));
 
@@ -192,7 +205,10 @@ const pickViews = (views: readonly View[], states: readonly Any[], replace: Argu
 function listStateTrials(place: string, { views, read }: Reader, explored: Search): Trial[] {
   const of = views.map(({ name }) => name);
   const run: Trial['run'] = (states, _input, _send, replace) => read(...pickViews(views, states, replace));
-  return sampleStates(explored, of, CALLS_PER_CLAIM).map((states) => ({ place, of, states, run }));
+  return [
+    ...sampleStates(explored, of, CALLS_PER_CLAIM),
+    ...sampleWitnesses(explored, place, of, CALLS_PER_CLAIM).filter(({ length }) => length === of.length),
+  ].map((states) => ({ place, of, states, run }));
 }
 
 /** The states of each trial are those before a step of one actor, followed by those after it. */
@@ -205,16 +221,20 @@ function listStepTrials(place: string, { views, read }: Reader, explored: Search
         .map((values) => replace?.list?.(values) ?? values),
     );
   const samples = sampleStates(explored, names, CALLS_PER_CLAIM);
-  return explored
+  const of = [...names, ...names];
+  const pairs = explored
     .sampleSteps(CALLS_PER_CLAIM * names.length)
     .filter(({ actor, before, after }) => names.includes(actor) && before.state !== after.state)
     .map(({ actor, before, after }, sample) => {
       const others = samples[sample % samples.length] ?? [];
-      const states = [before, after].flatMap(({ state }) =>
+      return [before, after].flatMap(({ state }) =>
         names.map((name, position) => (name === actor ? state : others[position])),
       );
-      return { place, of: [...names, ...names], states, run };
     });
+  return [
+    ...pairs,
+    ...sampleWitnesses(explored, place, names, CALLS_PER_CLAIM).filter(({ length }) => length === of.length),
+  ].map((states) => ({ place, of, states, run }));
 }
 
 /** Each trial applies the operations of the clients, one after the other, to the initial state of the model. */
