@@ -87,7 +87,6 @@ class Replacement {
   private readonly newNode: NewNode;
   private readonly startedAt = performance.now();
   private readonly appliedAtStart: number;
-  private readonly voterCountAtStart: number;
   /** The slot of the last change that this call has seen, and the time since which the call has waited after it. */
   private lastChange = { slot: 0, seenAt: performance.now() };
   /** The last time at which the nodes that the next step needs were connected. */
@@ -101,7 +100,6 @@ class Replacement {
     this.lostId = lostId;
     this.newNode = newNode;
     this.appliedAtStart = node.runtime.status().applied;
-    this.voterCountAtStart = node.runtime.members.voters.length;
   }
 
   /** Takes the next step if the nodes are ready for that step. Throws if the call must give up. */
@@ -127,7 +125,7 @@ class Replacement {
       canRemainingVotersDecide && runtime.members.inForce && unreachable.size + behind.size === 0;
     if (isReady && !change) return 'done';
     this.checkTimeLimits(now, [...unreachable], [...behind]);
-    if (isReady && change && !this.mustWaitForOtherReplacement()) runtime.reconfigure(change);
+    if (isReady && change && (isJoin || !this.mustWaitForOtherReplacement())) runtime.reconfigure(change);
     return 'waiting';
   }
 
@@ -182,11 +180,11 @@ class Replacement {
     }
   }
 
-  /** If another call has removed a voter since this call began, a running node stays until that place is filled. */
+  /** While the cluster lacks a voter, a running node keeps its vote. */
   private mustWaitForOtherReplacement(): boolean {
-    const { voters } = this.node.runtime.members;
+    const { voters, maxVoterCount } = this.node.runtime.members;
     const isRunningVoter = voters.includes(this.lostId) && this.isReachable(this.lostId);
-    return isRunningVoter && voters.length < this.voterCountAtStart;
+    return isRunningVoter && voters.length < maxVoterCount;
   }
 
   /** Returns whether a majority runs without the lost node. Throws if the removal would stop a serving cluster. */
