@@ -106,19 +106,27 @@ export async function findUnansweredRead<S, M extends Envelope, E extends AnySer
 ): Promise<FailedEnding | undefined> {
   const leaders = listLeaders().filter((server) => group.listEvents(server, 'read').length > 0);
   let firstStall: FailedEnding | undefined;
+  const listTimers = () => leaders.flatMap((leader) => group.listEvents(leader, 'timer').map(nameOf));
   // A timer may be the read's own deadline, so each timer of a leader is held back in one further attempt.
-  const heldTimers: (string | undefined)[] =
-    leaders.length > 0 ? new Array(READ_ATTEMPTS).fill(undefined) : [];
-  for (const heldTimer of heldTimers) {
+  let attempts = READ_ATTEMPTS;
+  for (let attempt = 0; attempt < attempts && leaders.length > 0; attempt++) {
+    const earlierTimers = listTimers();
     const ids = leaders.map((leader): string => Object(group.listEvents(leader, 'read')[0]).id);
     const isSettled = () =>
       run.isOver ||
       ids.some((id) => run.isAnswered(id)) ||
       leaders.some((leader) => !listLeaders().includes(leader));
     for (const leader of leaders) await group.act(leader, 'read');
-    if (!firstStall)
-      heldTimers.push(...new Set(leaders.flatMap((leader) => group.listEvents(leader, 'timer').map(nameOf))));
+    // The timers that the read has started come first, because a leader may step down without one of the others.
+    const timers = new Set([
+      ...listTimers().filter((name) => !earlierTimers.includes(name)),
+      ...listTimers(),
+    ]);
+    if (attempt === 0) attempts += timers.size;
+    const heldTimer = [...timers][attempt - READ_ATTEMPTS];
     const roundStarts = await takeIdleRounds(run, group, isSettled, heldTimer);
+    if (heldTimer !== undefined && !run.isOver && isSettled() && !ids.some((id) => run.isAnswered(id)))
+      return withDoubt(firstStall!, "one of the leader's timers ends every read before its answer");
     if (isSettled()) return undefined;
     const reads = leaders.map(
       (leader, index) => `the leader ${leader} does not answer the read ${ids[index]}`,
