@@ -231,7 +231,7 @@ test('the position of an iterator is not taken to be recorded', async () => {
   expect(covers.join()).toContain('which the verdict assumes');
 });
 
-test("a proxy may refuse the fields that it does not know", async () => {
+test('a proxy may refuse the fields that it does not know', async () => {
   const limits = new Proxy(
     { max: 2 },
     { get: (target, key) => Reflect.get(target, key) ?? assert.fail(String(key)) },
