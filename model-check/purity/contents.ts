@@ -1,6 +1,7 @@
 /** Lists what an object or a function holds directly, including the variables that a function names. */
-import { GLOBAL_TIMERS, getNodeModule } from './host-functions.ts';
+import { GLOBAL_TIMERS } from './host-functions.ts';
 import type { Inspection, Internals } from './inspection.ts';
+import { getNodeModule } from './node-module.ts';
 import { isOwnScope } from './own-code.ts';
 
 /** What one object or function holds directly. A name is null if it would say nothing to the user. */

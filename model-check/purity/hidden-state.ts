@@ -4,8 +4,9 @@
  * a generator changed, however rarely that state would have shown in a result.
  */
 import { type Contents, hidesState, isProxy, readAllContents, textOf } from './contents.ts';
-import { getNodeModule, type HostFunction, listHostFunctions } from './host-functions.ts';
+import { type HostFunction, listHostFunctions } from './host-functions.ts';
 import { Inspection } from './inspection.ts';
+import { getNodeModule } from './node-module.ts';
 import { findValuesBehind } from './own-code.ts';
 
 interface Holder {

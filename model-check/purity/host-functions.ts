@@ -1,6 +1,7 @@
 /** The functions of the host that a pure function must not call, and the stand-ins that notice their calls. */
 
 import type { Warning } from '../system/warning.ts';
+import { getNodeModule } from './node-module.ts';
 
 /** `cloning` is no impurity. It is listed because it refuses the proxies by which the reads of a handler are observed. */
 export type HostFeature = 'clock' | 'randomness' | 'crypto' | 'timers' | 'cloning';
@@ -38,10 +39,6 @@ export interface HostFunction {
 }
 
 export const GLOBAL_TIMERS = ['setTimeout', 'setInterval', 'setImmediate'];
-
-/** Returns one of Node's modules, or undefined in a browser. */
-export const getNodeModule: NodeJS.Process['getBuiltinModule'] = (name: string) =>
-  globalThis.process?.getBuiltinModule?.(name);
 
 /** Lists the functions that this host has. A browser lacks those of Node, and Node can be built without `Temporal`. */
 export function listHostFunctions(): HostFunction[] {

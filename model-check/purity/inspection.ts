@@ -1,6 +1,6 @@
 /** Reads what JavaScript itself hides, such as the variables of a closure, through Node's inspector. */
 import type { Runtime, Session } from 'node:inspector';
-import { getNodeModule } from './host-functions.ts';
+import { getNodeModule } from './node-module.ts';
 
 /** The key under which the inspector finds the list that carries values between the protocol and this module. */
 const BOX = 'synod.inspectionBox';
