@@ -18,6 +18,8 @@ export interface Link {
    */
   readonly run?: string | undefined;
   readonly claim?: Claim | undefined;
+  /** The steps that the report of the run names as its cause. The explorer cannot confirm them. */
+  readonly causes?: readonly Cause[] | undefined;
   /** The number of the selected step, where 0 stands for the initial state. By default, the last step is selected. */
   readonly step?: number | undefined;
   /** The name of a coverage goal to reach, or of a property to violate, by a shortest run. */
@@ -31,8 +33,13 @@ export interface Claim {
   readonly repeated?: number | undefined;
 }
 
+export interface Cause {
+  readonly step: number;
+  readonly text: string;
+}
+
 /** Encodes a link as the fragment of a URL, which is the part after the #. */
-export function formatLink({ check, run, claim, step, goal }: Link): string {
+export function formatLink({ check, run, claim, causes = [], step, goal }: Link): string {
   const { system, configuration = {}, mutant } = check;
   const params = new URLSearchParams({ system });
   if (mutant !== undefined) params.set('mutant', mutant);
@@ -41,6 +48,7 @@ export function formatLink({ check, run, claim, step, goal }: Link): string {
   if (run) params.set('run', run);
   if (claim) params.set('violates', claim.property);
   if (claim?.repeated) params.set('repeated', String(claim.repeated));
+  for (const cause of causes) params.append('cause', `${cause.step}:${cause.text}`);
   if (step !== undefined) params.set('step', String(step));
   return params.toString();
 }
@@ -54,6 +62,9 @@ export function parseLink(fragment: string): Link {
   if (fragment.length > MAX_LINK_LENGTH)
     throw new InputError(`this link has ${fragment.length} characters, but the limit is ${MAX_LINK_LENGTH}`);
 
+  const params = new URLSearchParams(fragment);
+  const causes = params.getAll('cause').map(parseCause);
+  params.delete('cause');
   // Every parameter other than these is a setting of the configuration.
   const {
     system = 'paxos',
@@ -64,7 +75,7 @@ export function parseLink(fragment: string): Link {
     repeated,
     step,
     ...settings
-  } = Object.fromEntries(new URLSearchParams(fragment));
+  } = Object.fromEntries(params);
   const configuration = Object.fromEntries(
     Object.entries(settings).map(([name, value]) => {
       try {
@@ -81,10 +92,20 @@ export function parseLink(fragment: string): Link {
       ...(Object.keys(configuration).length === 0 ? {} : { configuration }),
     },
     ...withoutUndefined({ run, goal, step: parseCount('step', step) }),
+    ...(causes.length === 0 ? {} : { causes }),
     ...(violates === undefined
       ? {}
       : { claim: { property: violates, repeated: parseCount('repeated', repeated) } }),
   };
+}
+
+function parseCause(parameter: string): Cause {
+  const [, step, text] = /^(\d+):(.*)$/s.exec(parameter) ?? [];
+  if (text === undefined)
+    throw new InputError(
+      `cause: ${previewValue(parameter)}: expected the number of a step, a colon and a text`,
+    );
+  return { step: Number(step), text };
 }
 
 function parseCount(name: string, text: string | undefined): number | undefined {

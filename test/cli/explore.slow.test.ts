@@ -146,13 +146,39 @@ async function saveReport(...args: string[]) {
 }
 
 /** Follows the opened link as the explorer does, and compares the run with the report. */
-async function expectOpenedRun({ counterexample }: Report): Promise<void> {
+async function expectOpenedRun({ counterexample, guiltyAnswers }: Report): Promise<void> {
   const link = parseLink(new URL(await opened()).hash.slice(1));
   const { run, violation } = followLink(systemOf(link.check).system, link, Infinity);
   expect(run.length).toBeGreaterThan(1);
   expect(run.slice(1).map(({ step }) => step)).toEqual(counterexample?.steps);
   expect(violation?.property).toBe(counterexample?.property);
+  expect(link.causes).toEqual(
+    guiltyAnswers?.answers.map(({ step, lines }) => ({ step, text: lines?.join(' ') })),
+  );
+  expect(link.step).toBe(guiltyAnswers?.answers[0]?.step);
 }
+
+test('replay prints the cause that the check has printed', async () => {
+  const args = ['paxos', '--mutant', 'promise-not-durable'];
+  const [cause] = /^ {2}Cause \(step 7\):\n( {4}.*\n)+/m.exec((await synod('check', ...args)).stdout)!;
+  const { file } = await saveReport(...args);
+  expect((await synod('replay', file)).stdout).toContain(`${cause}replayed 9 steps`);
+});
+
+test(
+  'replay prints the saved cause only if the program repeats the saved run',
+  needsTool('python3'),
+  async () => {
+    const program = ['--acceptor', 'python3 examples/python/acceptor_forgets.py'];
+    const { file, report } = await saveReport('paxos', ...program);
+    expect((await synod('replay', file, ...program)).stdout).toContain('Cause (step ');
+    report.counterexample.steps.at(-1).sent = [];
+    writeFileSync(file, JSON.stringify(report));
+    const { status, stdout } = await synod('replay', file, ...program);
+    expect(status).toBe(1);
+    expect(stdout).not.toContain('Cause');
+  },
+);
 
 test('replay --open says that a JSON file is no report', async () => {
   expect(refusal(await synod('replay', 'package.json', '--open'))).toBe(

@@ -8,9 +8,10 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { z } from 'zod';
-import type { Counterexample } from '../../../model-check/internal.ts';
+import type { Counterexample, Report } from '../../../model-check/internal.ts';
 import type { AnyReport } from '../../report/rows.ts';
 import { print, printToStderr } from '../../report/terminal.ts';
+import type { Cause } from '../../runs/link.ts';
 import { InputError, previewValue } from '../../support/input-error.ts';
 import type { AnySystem, Recipe } from '../../systems/registry.ts';
 import { createExplorerLink } from '../explorer/link.ts';
@@ -51,7 +52,7 @@ export async function openInExplorer(report: AnyReport, system: AnySystem, recip
   const { counterexample } = report;
   if (!counterexample) return printToStderr('--open: there is no counterexample to open');
   if (isModulePath(recipe.system)) await openRunPage(report, counterexample, system);
-  else await openBuiltInRun(counterexample, system, recipe);
+  else await openBuiltInRun(counterexample, system, recipe, listCauses(report));
 }
 
 /** Opens a counterexample of a built-in system in the site's explorer, which rebuilds the system from the recipe. */
@@ -59,8 +60,9 @@ export async function openBuiltInRun(
   counterexample: Counterexample,
   system: AnySystem,
   recipe: Recipe,
+  causes: readonly Cause[],
 ): Promise<void> {
-  const link = createExplorerLink(counterexample, system, recipe);
+  const link = createExplorerLink(counterexample, system, recipe, causes);
   await openPage(siteFolder(), `${EXPLORER_PAGE}#${link}`);
 }
 
@@ -84,6 +86,9 @@ export async function openRunPage(
     rmSync(folder, { recursive: true, force: true });
   }
 }
+
+export const listCauses = ({ guiltyAnswers }: Pick<Report, 'system' | 'guiltyAnswers'>): Cause[] =>
+  (guiltyAnswers?.answers ?? []).map(({ step, text, lines = [text] }) => ({ step, text: lines.join(' ') }));
 
 /** Adds each cause that a report names to the text of its step. */
 function markCauses(counterexample: Counterexample, report: AnyReport): Counterexample {

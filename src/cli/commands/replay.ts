@@ -1,13 +1,15 @@
 /** `synod replay`: takes the run of a saved report again. */
 import { z } from 'zod';
-import { Report, SimulationReport } from '../../../model-check/internal.ts';
+import { isSameJson, Report, SimulationReport } from '../../../model-check/internal.ts';
 import {
   filterProgramActors,
   type Replay,
   type Trace,
   WELL_BEHAVED_PROPERTY,
 } from '../../conformance/index.ts';
+import { withWrongMutantResponses } from '../../conformance/mutant-causes.ts';
 import { formatCounterexampleLines } from '../../report/counterexample.ts';
+import { formatCause } from '../../report/print.ts';
 import {
   EXIT_STATUS_BY_OUTCOME,
   formatReplaySummary,
@@ -20,7 +22,7 @@ import { Differences, replayRun } from '../../runs/replay.ts';
 import { parseSavedViolation, type ReplayableReport } from '../../runs/saved-report.ts';
 import { InputError, type PlaceFormatter, parseInput, previewValue } from '../../support/input-error.ts';
 import { describeInputPath, readJson } from '../../support/read-input.ts';
-import { type AnySystem, buildSystem } from '../../systems/registry.ts';
+import { type AnySystem, buildSystem, type Recipe } from '../../systems/registry.ts';
 import { placeInFile } from '../files.ts';
 import { isModulePath, loadModuleFromReport, RecordedParameters, withModuleErrors } from '../module.ts';
 import { listProgramRoles, toFlagName } from '../options.ts';
@@ -72,13 +74,15 @@ export async function runReplay(file: string, options: Record<string, unknown>):
 
   const result = toReplayResult(replay, report.counterexample.steps.length);
   const summary = formatReplaySummary(result, `the current ${subject}`, report.counterexample.property);
+  const guiltyAnswers = await findCause(report, replay, /* hasPrograms */ given.length > 0);
+  const conclusion = [...formatCause({ guiltyAnswers }), summary];
   if (run.json) printJson({ ...result, ...(trace && { trace }) });
   else if (trace)
     print(
       formatTrace(replayed?.steps ?? replay.steps, trace),
       '',
       replayed ? [`  => ${replayed.facts}`, ''] : [],
-      summary,
+      conclusion,
     );
   else if (replayed)
     print(
@@ -88,11 +92,16 @@ export async function runReplay(file: string, options: Record<string, unknown>):
         /* lengthRemark */ '',
       ),
       '',
-      summary,
+      conclusion,
     );
   else print(summary);
   if (run.open && replayed)
-    await openReport({ ...report, counterexample: replayed }, system, locate, given.length > 0);
+    await openReport(
+      { ...report, counterexample: replayed, guiltyAnswers },
+      system,
+      locate,
+      given.length > 0,
+    );
   return EXIT_STATUS_BY_OUTCOME[result.outcome];
 }
 
@@ -131,6 +140,24 @@ async function replayReport(
   });
 }
 
+function toRecipe({ system, configuration, mutant, restricted }: ReportedSystem): Recipe {
+  return { system, configuration, mutant, demonstration: restricted !== undefined };
+}
+
+/** Returns the wrong responses behind the replayed run, if the saved check has named some. */
+async function findCause(
+  saved: ReplayableReport,
+  { replayed: counterexample, system }: Replay,
+  hasPrograms: boolean,
+): Promise<Report['guiltyAnswers']> {
+  if (!counterexample || !saved.guiltyAnswers) return undefined;
+  // Programs that have changed since the check may fail for another reason.
+  if (hasPrograms)
+    return isSameJson(counterexample.steps, saved.counterexample.steps) ? saved.guiltyAnswers : undefined;
+  const replayed = { ...saved, counterexample, guiltyAnswers: undefined };
+  return (await withWrongMutantResponses(replayed, system, toRecipe(saved))).guiltyAnswers;
+}
+
 /** Opens a confirmed counterexample in the browser, and serves the page until Ctrl-C. */
 async function openReport(
   saved: ReplayableReport,
@@ -138,13 +165,11 @@ async function openReport(
   locate: PlaceFormatter,
   hasPrograms: boolean,
 ): Promise<void> {
-  const { openBuiltInRun, openRunPage } = await import('./explore.ts');
-  const { counterexample, configuration, mutant, restricted } = saved;
+  const { listCauses, openBuiltInRun, openRunPage } = await import('./explore.ts');
+  const { counterexample, configuration } = saved;
   // The explorer can run only Synod's own roles.
-  if (!hasPrograms && !('module' in configuration)) {
-    const recipe = { system: saved.system, configuration, mutant, demonstration: restricted !== undefined };
-    return await openBuiltInRun(counterexample, system, recipe);
-  }
+  if (!hasPrograms && !('module' in configuration))
+    return await openBuiltInRun(counterexample, system, toRecipe(saved), listCauses(saved));
   const report =
     saved.format === Report.shape.format.value
       ? parseInput(Report, saved, locate)
@@ -165,7 +190,7 @@ export async function rebuildReportedSystem(
   if (module === undefined) {
     // A report has `system` and `mutant` at its top level, and all other options under `configuration`.
     const isTopLevel = (path: readonly PropertyKey[]) => path[0] === 'system' || path[0] === 'mutant';
-    return buildSystem({ ...report, demonstration: report.restricted !== undefined }, (path) =>
+    return buildSystem(toRecipe(report), (path) =>
       locate(isTopLevel(path) ? path : ['configuration', ...path]),
     ).system;
   }

@@ -1,17 +1,19 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { Counterexample } from '../../../model-check/internal.ts';
 import type { CheckSpec } from '../../runs/check-spec.ts';
-import { formatLink } from '../../runs/link.ts';
+import { type Cause, formatLink } from '../../runs/link.ts';
 import { linkToRun } from '../../runs/linked-run.ts';
 import { type AnySystem, findMutant, findSystem, type Recipe } from '../../systems/registry.ts';
 
-/** Creates the link from which the explorer rebuilds a built-in system, and replays a counterexample. */
+/** Creates the link from which the explorer rebuilds a built-in system, replays a counterexample, and selects its first cause. */
 export function createExplorerLink(
   counterexample: Counterexample,
   system: AnySystem,
   recipe: Recipe,
+  causes: readonly Cause[] = [],
 ): string {
-  return formatLink({ check: toCheckSpec(recipe), ...linkToRun(system, counterexample) });
+  const run = linkToRun(system, counterexample);
+  return formatLink({ check: toCheckSpec(recipe), ...run, causes, step: causes[0]?.step });
 }
 
 function toCheckSpec({ system, configuration, mutant, demonstration }: Recipe): CheckSpec {

@@ -3,21 +3,23 @@
  * roles: Synod's correct roles ("ours"), and a mutant or an external program ("theirs"). See
  * docs/is-my-code-paxos.md.
  */
-import type { Report, ReportBody } from '../../../../model-check/internal.ts';
+import type { Report } from '../../../../model-check/internal.ts';
 import { PaxosConfiguration, paxos } from '../../../../spec/index.ts';
 import { findMutant, restrictToDemonstration } from '../../../../spec/mutants/index.ts';
 import type { AnySystem, Recipe } from '../../../systems/registry.ts';
 import { describeWrongResponses } from './describe.ts';
 import { type ComparedVersions, findWrongResponses } from './wrong-responses.ts';
 
+type ViolatedReport = Pick<Report, 'configuration' | 'counterexample' | 'guiltyAnswers'>;
+
 /**
  * Adds the wrong responses to the report of a mutant of single-decree Paxos. Other reports stay unchanged.
  */
-export async function withWrongMutantResponses(
-  report: Report,
+export async function withWrongMutantResponses<R extends ViolatedReport>(
+  report: R,
   mutantSystem: AnySystem,
   { system, mutant: mutantName, demonstration }: Recipe,
-): Promise<Report> {
+): Promise<R> {
   // An `upgrade:` mutant has an extra event, in which an actor switches to another version of its role. The
   // correct roles lack that event, so there is no response to compare with. `mutantName` is null if the
   // correct system was checked.
@@ -35,7 +37,7 @@ export async function withWrongMutantResponses(
  * Adds the wrong responses of the counterexample to a report, as `guiltyAnswers`. The report stays unchanged if
  * none are found. `versions.specification` is the system that supplies the properties.
  */
-export async function withWrongResponses<R extends ReportBody>(
+export async function withWrongResponses<R extends ViolatedReport>(
   report: R,
   versions: ComparedVersions,
 ): Promise<R> {
