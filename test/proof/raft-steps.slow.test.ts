@@ -22,6 +22,8 @@ async function checkAgainstModel(system: RaftSystem) {
     actors,
     jointSteps,
     crashes,
+    // The property notes the actions that it sees, which changes no result.
+    acceptedWarnings: ['not-isolated'],
     properties: [
       {
         name: 'step-of-the-model',
