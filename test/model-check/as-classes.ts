@@ -120,27 +120,34 @@ class Reading extends Part {
   }
 }
 
-class System extends Part {
+class System {
+  #own: Any;
+  constructor(own: Any) {
+    this.#own = own;
+  }
+  get name() {
+    return this.#own.name;
+  }
   get covers() {
-    return this.own.covers;
+    return this.#own.covers;
   }
   get crashes() {
-    return this.own.crashes;
+    return this.#own.crashes;
   }
   get observers() {
-    return this.own.observers;
+    return this.#own.observers;
   }
   get actors() {
-    return this.own.actors.map((actor: unknown) => new Actor(actor));
+    return this.#own.actors.map((actor: unknown) => new Actor(actor));
   }
   get jointSteps() {
-    return this.own.jointSteps?.map((reading: unknown) => new Reading(reading));
+    return this.#own.jointSteps?.map((reading: unknown) => new Reading(reading));
   }
   get properties() {
-    return this.own.properties.map((property: unknown) => new Claim(property));
+    return this.#own.properties.map((property: unknown) => new Claim(property));
   }
   get coverageGoals() {
-    return this.own.coverageGoals?.map((situation: unknown) => new Claim(situation));
+    return this.#own.coverageGoals?.map((situation: unknown) => new Claim(situation));
   }
 }
 

@@ -7,10 +7,11 @@ import { canonical } from '../../../model-check/json/canonical.ts';
 import { message, systemOf } from './pair.ts';
 
 describe('a system under the checker’s contract', () => {
-  test('may have methods of its own, but no other unknown field', async () => {
-    const own = { ...systemOf({}), toText: () => 'pair', rules: [] };
+  test('has no unknown field or method', async () => {
+    const own = { ...systemOf({}), rules: [] };
     expect(await check(own, { strict: false })).toMatchObject({ verdict: 'holds' });
     await expect(check({ ...own, limit: 3 } as typeof own)).rejects.toThrow('unknown field "limit"');
+    await expect(check({ ...own, toText() {} } as typeof own)).rejects.toThrow('unknown field "toText"');
   });
 
   test('may return the same mutated object from every call', async () => {
