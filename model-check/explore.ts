@@ -23,6 +23,7 @@ import { UnsuitedToSlots } from './slot-search/slot-space.ts';
 import { listHandlers } from './slot-search/translation.ts';
 import type { Envelope, System } from './system/system.ts';
 import { SystemError } from './system/system-error.ts';
+import { isAccepted } from './system/warning.ts';
 import type { Forgetting } from './tables/live-channel.ts';
 
 /** The number of calls that the test for purity repeats if a violation has stopped the search. */
@@ -136,7 +137,7 @@ export async function concludeSearch<S, M extends Envelope, E>(
   // A search by slots may first show the review only some of its states, and a warning may be about what the others have.
   for (const shown of search instanceof SlotSearch ? listReviewedStates(search) : [{}]) {
     review = await reviewSearch(search, { ...options, properties: context.properties }, recordings, shown);
-    if (review.warnings.every(({ name }) => accepted.includes(name))) break;
+    if (review.warnings.every((warning) => isAccepted(warning, accepted))) break;
   }
   const { bytes } = search;
   const limitReached = () => limits.reasonToStopReplay(bytes);

@@ -129,6 +129,12 @@ function createStandIn(host: HostFunction, real: Callable, intercept: Intercepto
   });
 }
 
+const startedWatches = new Set<HostWatch>();
+
+export function stopHostWatches(): void {
+  for (const watch of [...startedWatches].reverse()) watch.stop();
+}
+
 /** Notes which features are used while its stand-ins are installed. The stand-ins give the real results. */
 export class HostWatch {
   readonly used = new Set<HostFeature>();
@@ -160,11 +166,13 @@ export class HostWatch {
     // A timer outlives its call, so the timers of the user's process are never replaced.
     this.hosts ??= listHostFunctions().filter(({ feature }) => feature !== 'timers');
     this.restore = installStandIns(this.hosts, this.intercept);
+    startedWatches.add(this);
   }
 
   stop(): void {
     this.restore?.();
     this.restore = undefined;
+    startedWatches.delete(this);
   }
 
   private readonly intercept: Interceptor = ({ feature }, args, callReal) => {

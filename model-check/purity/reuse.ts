@@ -4,7 +4,7 @@
  * cause of impurity. The search is separated from a design's functions by wrappers, so both sides meet in this module.
  */
 import type { HiddenState } from './hidden-state.ts';
-import { HostWatch } from './host-functions.ts';
+import { HostWatch, stopHostWatches } from './host-functions.ts';
 
 let current: Reuse | undefined;
 let repetition: 'none' | 'same keys' | 'reversed keys' = 'none';
@@ -40,6 +40,13 @@ function withCurrent<T>(reuse: Reuse | undefined, task: () => T): T {
   } finally {
     current = outer;
   }
+}
+
+/** Call this function after a search has been terminated, which skips its `finally` blocks. */
+export function forgetCurrentReuse(): void {
+  current = undefined;
+  repetition = 'none';
+  stopHostWatches();
 }
 
 /** Ends a search whose results are void. The check then starts again without reuse. */

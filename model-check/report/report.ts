@@ -284,8 +284,10 @@ export const Report = z.strictObject({
   beyondConstraints: count.optional(),
   /** Likely mistakes in the system, such as a property that is trivially true. Absent if there are none. */
   warnings: z.array(z.string()).optional(),
-  /** The same warnings, each with the name by which a system can accept it. */
-  namedWarnings: z.array(z.strictObject({ name: z.string(), text: z.string() })).optional(),
+  /** The same warnings, each with the name and the subject by which a system can accept it. */
+  namedWarnings: z
+    .array(z.strictObject({ name: z.string(), subject: z.string().optional(), text: z.string() }))
+    .optional(),
   /** The names of the warnings that the system accepts. The report leaves such warnings out. */
   acceptedWarnings: z.array(z.string()).optional(),
   /** Present if the verdict is `incomplete` only because the check has warnings. */

@@ -44,7 +44,12 @@ type ReviewedSearch<S, M extends Envelope, E> = Pick<
   'system' | 'tabulation' | 'steps' | 'done'
 >;
 
-interface ReviewedCheck extends Pick<WarningPolicy, 'acceptedWarnings'> {
+export interface VariantOptions {
+  /** Is set if the system is one of several variants, and receives what its search has met. */
+  readonly onVariantExplored?: ((explored: Explored<unknown, Envelope, unknown>) => void) | undefined;
+}
+
+interface ReviewedCheck extends Pick<WarningPolicy, 'acceptedWarnings'>, VariantOptions {
   /** The names of the properties that the check decides. */
   readonly properties: readonly string[];
 }
@@ -57,7 +62,7 @@ interface ReviewedCheck extends Pick<WarningPolicy, 'acceptedWarnings'> {
  */
 export async function reviewSearch<S, M extends Envelope, E>(
   search: ReviewedSearch<S, M, E>,
-  { properties, acceptedWarnings = [] }: ReviewedCheck,
+  { properties, acceptedWarnings = [], onVariantExplored }: ReviewedCheck,
   recordings: Recordings | undefined,
   shown: Partial<Explored<S, M, E>> = {},
 ): Promise<NamedReview> {
@@ -67,7 +72,9 @@ export async function reviewSearch<S, M extends Envelope, E>(
     ...shown,
     properties,
     acceptedWarnings: [...(system.acceptedWarnings ?? []), ...acceptedWarnings],
+    hasVariants: onVariantExplored !== undefined,
   };
+  onVariantExplored?.(explored);
   const { warnings = [], ...review } = (await system.reviewExploration?.(explored)) ?? {
     covers: system.covers,
   };

@@ -2,10 +2,12 @@ import {
   type CheckOptions,
   checkWithRealm,
   type Envelope,
+  type FreshRealm,
   markAsOwn,
   type Report,
   type System,
 } from '../../model-check/internal.ts';
+import { withLoopWatchdog } from '../support/loop-watchdog.ts';
 import type { AnySystem } from '../systems/registry.ts';
 
 /**
@@ -16,15 +18,17 @@ import type { AnySystem } from '../systems/registry.ts';
  * @throws SystemError if the system is invalid or has a function that is not pure, or if an option is unknown
  *   or invalid
  */
-export function check<S, M extends Envelope, E>(
+export async function check<S, M extends Envelope, E>(
   system: System<S, M, E>,
   options: CheckOptions = {},
 ): Promise<Report> {
   const { stack } = new Error();
-  return checkWithRealm(system, options, async (recordings) => {
+  const realm: FreshRealm = async (recordings) => {
     const { createRealm } = await import('./realm/realm-test.ts');
     const { findSource } = await import('./realm/source.ts');
     return await createRealm(findSource(system as AnySystem, stack))(recordings);
-  });
+  };
+  const limit = { seconds: options?.handlerTimeout, option: 'handlerTimeout' };
+  return await withLoopWatchdog(limit, () => checkWithRealm(system, options, realm));
 }
 markAsOwn(check);

@@ -1,6 +1,6 @@
 /** Implements `assertMultiPaxosSample` and `assertRaftSample`, which src/index.ts loads on their first call. */
 import { z } from 'zod';
-import { type SimulationReport, WARNING_NAMES } from '../../model-check/internal.ts';
+import { createAcceptedWarningsSchema, type SimulationReport } from '../../model-check/internal.ts';
 import { checkPrograms } from '../conformance/frame.ts';
 import { type CreateServer, DEFAULT_CALL_LIMITS, type SampledKind } from '../conformance/index.ts';
 import { ClusterSize, NoCrashes, sampleLogServers } from '../conformance/kinds/log-servers.ts';
@@ -20,7 +20,7 @@ const SampleOptions = z
     properties: z.array(z.string()).min(1),
     timeLimit: z.number().positive(),
     strict: z.boolean(),
-    acceptedWarnings: z.array(z.enum(WARNING_NAMES)),
+    acceptedWarnings: createAcceptedWarningsSchema('expected the name of a warning'),
     skipLemmas: z.array(z.string()),
   })
   .partial();

@@ -1,10 +1,18 @@
 /** Compares the variants of a design with their expected verdicts, for `--variants` and `assertVariants`. */
 import {
+  type AcceptedWarning,
+  concludeCheck,
   type Design,
+  type InternalCheckOptions,
+  listKnownFields,
+  listWarnings,
   NO_EXCEPTION,
   PURITY_ASSUMED,
   type Report,
   SystemError,
+  toAcceptedForm,
+  type WarningName,
+  type WarningPolicy,
 } from '../../model-check/internal.ts';
 import { formatAssumptions, formatGrowth, formatWarnings } from '../report/caveats.ts';
 import { formatReportLines } from '../report/print.ts';
@@ -49,6 +57,46 @@ export function selectExpectedProperty(
   throw new SystemError(
     `the variant "${variant}": violates: "${violates}": expected one of ${listNamesWithSuggestion(violates, names)}`,
   );
+}
+
+/** Checks one variant with these options, in place of the caller's own `strict`. */
+export type VariantSearch = (
+  options: Pick<InternalCheckOptions, 'strict' | 'onVariantExplored'>,
+) => Promise<Report>;
+
+/** These warnings suspect that a property cannot be violated. */
+const DOUBTS_OF_PROPERTY = ['constant-property', 'never-false', 'trivial-property', 'unknown-value'] as const;
+
+/**
+ * Checks the variants, and concludes each check once all are done. A warning says that something never happens, so it
+ * is void if that has happened in any variant.
+ */
+export async function checkVariants(
+  checks: readonly (Expectation & { readonly system: AnySystem; readonly search: VariantSearch })[],
+  policy: WarningPolicy,
+): Promise<VariantResult[]> {
+  const refuted = new Set<string>();
+  const refute = (name: WarningName, subject: string): void => {
+    refuted.add(toAcceptedForm({ name, subject }));
+  };
+  const results: VariantResult[] = [];
+  for (const { search, ...check } of checks) {
+    const report = await search({
+      strict: false,
+      onVariantExplored(explored) {
+        for (const field of listKnownFields(explored, check.system.actors)) refute('unknown-field', field);
+      },
+    });
+    for (const { name, tabulated } of report.rules) if (tabulated > 0) refute('unfired-rule', name);
+    for (const { name, verdict } of report.properties)
+      if (verdict === 'violated') for (const doubt of DOUBTS_OF_PROPERTY) refute(doubt, name);
+    results.push({ ...check, report });
+  }
+  return results.map(({ report, ...check }) => {
+    const entries = listWarnings(report).map(toAcceptedForm);
+    const acceptedWarnings = entries.filter((entry) => refuted.has(entry)) as AcceptedWarning[];
+    return { ...check, report: concludeCheck(report, { strict: policy.strict, acceptedWarnings }) };
+  });
 }
 
 export type Outcome = 'expected' | 'unexpected' | 'incomplete';

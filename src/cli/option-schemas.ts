@@ -1,6 +1,6 @@
 /** The schemas of the values of the options in run-options.ts. */
 import { z } from 'zod';
-import { MAX_SHARDS, type Shard, WARNING_NAMES } from '../../model-check/internal.ts';
+import { createAcceptedWarningsSchema, MAX_SHARDS, type Shard } from '../../model-check/internal.ts';
 import { parseByteSize } from './quantities.ts';
 
 // `what` describes the expected value in the error message.
@@ -18,9 +18,7 @@ export const propertyNames = z.array(z.string()).min(1, { error: 'expected the n
 /** A config file may give one name instead of a list. */
 export const warningNames = z.preprocess(
   (value) => [value].flat(),
-  z.array(
-    z.enum(WARNING_NAMES, { error: 'expected the name that a report prints in brackets after a warning' }),
-  ),
+  createAcceptedWarningsSchema('expected the name that a report prints in brackets after a warning'),
 );
 
 const SHARD_ERROR = `expected i/n such as 0/8, with i from 0 to n - 1 and n at most ${MAX_SHARDS}`;

@@ -3,19 +3,11 @@
  * caller catches. None of that may look like a verdict, or like a bug in Synod.
  */
 import { existsSync, realpathSync } from 'node:fs';
-import { dirname, isAbsolute, resolve, sep } from 'node:path';
-import { fileURLToPath } from 'node:url';
-import { parseStackFrames } from '../../model-check/internal.ts';
+import { resolve } from 'node:path';
+import { isOfOwnLibrary, isOwn, listFrames, nameFunction } from '../support/frames.ts';
 import { describeThrownValue, InputError, previewValue } from '../support/input-error.ts';
-
-/** The folder with Synod's code: the root of a checkout, or `dist` in the package. */
-const OWN_FOLDER = resolve(
-  dirname(fileURLToPath(import.meta.url)),
-  import.meta.url.endsWith('.ts') ? '../..' : '..',
-);
-const OWN_CODE = ['cli', 'src', 'spec', 'model-check', 'node_modules'].map(
-  (name) => resolve(OWN_FOLDER, name) + sep,
-);
+import { withLoopWatchdog } from '../support/loop-watchdog.ts';
+import type { RunOptions } from './run-options.ts';
 
 /** The module that this process has begun to load, as the user has named it, and its real file. */
 let loaded: { readonly path: string; readonly file: string } | undefined;
@@ -26,34 +18,15 @@ export function noteUserModule(path: string): void {
 
 export const findUserModule = (): string | undefined => loaded?.path;
 
-interface Frame {
-  readonly name: string | undefined;
-  readonly file: string;
-  readonly line: string;
-}
-
-const isOwn = ({ file }: Frame) => OWN_CODE.some((folder) => file.startsWith(folder));
-
-/** Returns the frames of a stack trace that lie in files, the innermost first. */
-function listFrames(error: Error): Frame[] {
-  return parseStackFrames(error.stack).flatMap(({ name, place, line }) => {
-    if (place.startsWith('node:')) return [];
-    return {
-      name: name
-        ?.replace(/ \[as .*/, '')
-        .split('.')
-        .at(-1),
-      file: place.startsWith('file:') ? fileURLToPath(place) : place,
-      line,
-    };
-  });
-}
+/** Runs a check, which ends with a `LimitError` if a call of the user's module exceeds `--handler-timeout`. */
+export const watchUserCode = <T>({ handlerTimeout }: RunOptions, check: () => Promise<T>): Promise<T> =>
+  loaded ? withLoopWatchdog({ seconds: handlerTimeout, option: '--handler-timeout' }, check) : check();
 
 /** Names the outermost function of the module in a stack trace, which is the handler if Synod has called one. */
 function locate(error: unknown): string {
   const frames = error instanceof Error ? listFrames(error) : [];
   const frame = frames.findLast(({ file }) => file === loaded?.file);
-  const subject = frame?.name?.match(/^\w+$/)?.[0] ?? 'the module';
+  const subject = nameFunction(frame) ?? 'the module';
   return `${loaded?.path}: ${frame ? `line ${frame.line}: ` : ''}${subject}`;
 }
 
@@ -61,7 +34,7 @@ function locate(error: unknown): string {
 export function blameUserCode(error: unknown, isRejection: boolean): unknown {
   if (!loaded) return error;
   const frames = error instanceof Error ? listFrames(error) : [];
-  if (frames.length > 0 && frames.every(isOwn)) return error;
+  if (frames.length > 0 && frames.every((frame) => isOwn(frame) || isOfOwnLibrary(frame))) return error;
   const deed = isRejection
     ? 'leaves work to a promise, which is rejected with'
     : 'leaves work for later, which throws';
@@ -76,13 +49,4 @@ export function explainEarlyExit(): string {
   return here.stack?.includes('process.exit')
     ? `${locate(here)} ends the process before the check has a verdict: expected no call of process.exit`
     : `${loaded?.path}: the module waits for a promise that nothing can settle, so the check has no verdict`;
-}
-
-/** Names the user's function on the current stack, or returns undefined if only Synod's code is running. */
-export function locateRunningUserCode(): string | undefined {
-  const { stackTraceLimit } = Error;
-  Error.stackTraceLimit = Infinity;
-  const here = new Error();
-  Error.stackTraceLimit = stackTraceLimit;
-  return listFrames(here).some((frame) => isAbsolute(frame.file) && !isOwn(frame)) ? locate(here) : undefined;
 }

@@ -3,7 +3,8 @@
  * must not load anything of Node.
  */
 
-import { describeStopReason, listWarnings, type Report } from '../../model-check/internal.ts';
+import { describeStopReason, listWarnings, type Report, toAcceptedForm } from '../../model-check/internal.ts';
+import { shellQuote } from '../support/shell-quote.ts';
 import { formatCount, formatInteger } from '../support/words.ts';
 import type { PrintedSystem } from './counterexample.ts';
 import { isWalkReport } from './formats.ts';
@@ -81,11 +82,12 @@ export function formatWarnings(report: AnyReport, isAssertion = false): string[]
   const lines = warnings.map(({ name, text }) => `warning: ${text} [${name}]`);
   if (!report.failedByWarnings) return lines;
   const names = new Set(warnings.map(({ name }) => name));
-  const name = names.size === 1 ? [...names][0] : 'NAME';
-  const option = `acceptedWarnings: ['${name}']`;
+  const example = warnings.find(({ subject }) => subject !== undefined) ?? (names.size === 1 && warnings[0]);
+  const entry = example ? toAcceptedForm(example) : 'NAME';
+  const option = `acceptedWarnings: ['${entry.replaceAll(/['\\]/g, '\\$&')}']`;
   return [
     ...lines,
-    `for a false alarm, add ${isAssertion ? option : `--accept-warning ${name}, or ${option} in code`}`,
+    `for a false alarm, add ${isAssertion ? option : `--accept-warning ${shellQuote(entry)}, or ${option} in code`}`,
   ];
 }
 

@@ -1,6 +1,7 @@
 /** Implements `assertService`, and `assertFixed` for its reports. */
 import { z } from 'zod';
 import { InputError, LimitError, type PlaceFormatter, parseInput } from '../support/input-error.ts';
+import { withLoopWatchdog } from '../support/loop-watchdog.ts';
 import { formatCount } from '../support/words.ts';
 import { Calm, LATER_PROPERTIES } from './calm.ts';
 import { Cluster } from './cluster.ts';
@@ -28,7 +29,7 @@ const NOT_DETERMINISTIC =
 /** A check listens to the whole process's unhandled rejections, so checks take turns. */
 let latestCheck: Promise<unknown> = Promise.resolve();
 function inTurn<T>(check: () => Promise<T>): Promise<T> {
-  const result = latestCheck.then(check);
+  const result = latestCheck.then(() => withLoopWatchdog({}, check));
   latestCheck = result.catch(() => {});
   return result;
 }

@@ -12,7 +12,7 @@ const SAFE_WORD_ON_WINDOWS = /^[\w+=:./-]+$/;
 
 /** Quotes a text as one word for the shells of this system, so that the user can paste a printed command. */
 export function shellQuote(text: string): string {
-  return process.platform === 'win32' ? quoteForWindows(text) : quoteForPosix(text);
+  return globalThis.process?.platform === 'win32' ? quoteForWindows(text) : quoteForPosix(text);
 }
 
 /**

@@ -238,7 +238,7 @@ test('assertFixed replays the run of a system, but refuses what a check refuses'
   await expect(assertFixed(saved, broken)).rejects.toThrow('zero is violated');
   await expect(assertFixed(saved, { ...broken, faults: 1 } as Any)).rejects.toThrow('unknown field "faults"');
   const instance = Object.assign(new (class Instance {})(), broken, { readings: [] });
-  await expect(assertFixed(saved, instance)).rejects.toThrow('now called "jointSteps"');
+  await expect(assertFixed(saved, instance)).rejects.toThrow('unknown field "readings"');
   const { clauses, ...property } = broken.properties[0]!;
   const misspelt = { ...broken, properties: [{ ...property, clause: clauses }] };
   await expect(assertFixed(saved, misspelt)).rejects.toThrow('did you mean "clauses"');

@@ -75,11 +75,8 @@ export function describeExploration(
     ...([...routesByNetwork.values()].flat().some(isReset) ? [CRASH_RESETS_LINKS] : []),
     ...(durable.length > 0 ? [`never crashing, for lack of a crash handler: ${durable.join(', ')}`] : []),
   ];
-  return describeScope(
-    parts,
-    [...networks.flat(), ...describeGatherOrders(actors, explored.messages)],
-    crashes ? crashLines : [],
-  );
+  const networkLines = [...networks.flat(), ...describeGatherOrders(actors, explored.messages)];
+  return describeScope(parts, networkLines, crashes ? crashLines : []);
 }
 
 function describeScope(
@@ -98,6 +95,7 @@ function describeScope(
     ...(crashes ? [RESTART_PHRASES[restarts]] : []),
     ...crashLines,
     ...constraints.map(({ name }) => `only runs within the constraint: ${name}`),
+    'states and messages as values, whose objects have no identity',
   ];
 }
 

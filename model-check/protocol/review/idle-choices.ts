@@ -1,23 +1,31 @@
 /** Warns of the alternatives of `choose` that are no step, where a designer is likely to take them for one. */
 
+import { canonical } from '../../json/canonical.ts';
 import { copyJson } from '../../json/draft.ts';
 import { isSameJson } from '../../json/equality.ts';
 import type { Warning } from '../../system/warning.ts';
-import { forEachAlternative } from '../parts/choices.ts';
+import { type Choice, forEachAlternative } from '../parts/choices.ts';
 import type { Subject, Trial } from './samples.ts';
 
 /**
  * An alternative that changes nothing and sends nothing is not a step, as in TLA+, so a fair step must sooner or later
- * take one of its other alternatives. A design that models a failure by doing nothing would pass by accident.
+ * take one of its other alternatives. A design that models a failure by doing nothing would pass by accident. Such an
+ * option has no effect in any state, unlike an option that a guard rules out in only some states.
  */
 export function findForcedChoices({ properties, handlerTrials }: Subject): Warning[] {
   const isFair = ({ step }: Trial) =>
     step && properties.some(({ eventually }) => eventually?.fairness?.(step).length);
-  return handlerTrials
-    .filter((trial) => isFair(trial) && tryChoices(trial).effects.size === 2)
-    .map(({ step }) => ({
+  const trialsByRule = Map.groupBy(handlerTrials.filter(isFair), ({ step }) => step!.rule!);
+  return [...trialsByRule]
+    .filter(([, trials]) => {
+      const results = trials.map((trial) => tryChoices(trial));
+      const effective = new Set(results.flatMap((result) => [...result.effective]));
+      return results.some((result) => result.effective.size > 0 && !result.idle.isSubsetOf(effective));
+    })
+    .map(([rule]) => ({
       name: 'forced-choice',
-      text: `fairness keeps "${step?.rule}" from always choosing an alternative that does nothing; if that alternative is a failure, let it change the state, and if it is only not enabled, leave it out of the options`,
+      subject: rule,
+      text: `fairness keeps "${rule}" from always choosing an alternative that does nothing; if that alternative is a failure, let it change the state, and if it is only not enabled, leave it out of the options`,
     }));
 }
 
@@ -32,15 +40,16 @@ export function findDiscardedEffects({ handlerTrials }: Subject): Warning[] {
 }
 
 /**
- * Returns whether each alternative has an effect, and whether the first call of `choose` discards an effect.
+ * Returns the options that are chosen in an alternative with an effect, those that are chosen in an alternative without
+ * one, and whether the first call of `choose` discards an effect.
  *
  * @param maxRuns must be at least 2, because the first run only finds out whether the handler chooses
  */
 function tryChoices(
   { states, input, run }: Trial,
   maxRuns = Infinity,
-): { effects: Set<boolean>; isDiscarded: boolean } {
-  const effects = new Set<boolean>();
+): { effective: Set<string>; idle: Set<string>; isDiscarded: boolean } {
+  const options = { effective: new Set<string>(), idle: new Set<string>() };
   let alternativeCount = 0;
   let runCount = 0;
   let hasEffect = false;
@@ -57,16 +66,18 @@ function tryChoices(
     }
     return hasEffect;
   };
-  const noteAlternative = (effect: boolean | undefined, _choice: unknown, indexes: readonly number[]) => {
+  const noteAlternative = (effect: boolean | undefined, choice: Choice, indexes: readonly number[]) => {
     // There is no alternative if the first call of `choose` has no option.
     if (effect !== undefined || indexes.length > 0) alternativeCount++;
-    if (effect !== undefined) effects.add(effect);
+    if (effect === undefined) return;
+    for (const [call, { value }] of choice.entries())
+      options[effect ? 'effective' : 'idle'].add(canonical([call, value]));
   };
   try {
-    forEachAlternative(runOnce, noteAlternative, /* needsChoice */ false);
+    forEachAlternative(runOnce, noteAlternative, /* needsChoice */ true);
   } catch {
     // The sampled states need not occur together, so the handler may throw on them.
-    return { effects, isDiscarded: false };
+    return { ...options, isDiscarded: false };
   }
-  return { effects, isDiscarded: alternativeCount === 0 && hasEffect };
+  return { ...options, isDiscarded: alternativeCount === 0 && hasEffect };
 }

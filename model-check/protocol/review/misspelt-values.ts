@@ -53,7 +53,11 @@ export function findMisspeltValues(subject: Subject): Warning[] {
     if (isComputed && !similar) return [];
     const hint = similar ? `; did you mean "${similar}"?` : '';
     return [
-      { name: 'unknown-value', text: `"${name}" compares with "${text}", which no state contains${hint}` },
+      {
+        name: 'unknown-value',
+        subject: name,
+        text: `"${name}" compares with "${text}", which no state contains${hint}`,
+      },
     ];
   });
 }

@@ -3,7 +3,7 @@
  * broken design pass.
  */
 import type { Review } from '../../system/system.ts';
-import type { Warning } from '../../system/warning.ts';
+import { isAccepted, type Warning } from '../../system/warning.ts';
 import type { ProtocolParts } from '../parts/parts.ts';
 import { describeExploration } from '../parts/scope.ts';
 import { describeOmittedCrashes, findDisabledCrashes, findIdleCrashHandlers } from './crash-handlers.ts';
@@ -48,9 +48,10 @@ export async function reviewProtocol(parts: ProtocolParts, explored: Search): Pr
   await tryHandlers(subject);
   const diagnoses = [...DIAGNOSES, ...(explored.isComplete ? DIAGNOSES_OF_COMPLETE_SEARCH : [])];
   const warnings = diagnoses.flatMap((diagnose) => diagnose(subject));
-  // The other warnings name a cause, so this vague one would only distract from them.
-  if (explored.isComplete && warnings.every(({ name }) => explored.acceptedWarnings.includes(name)))
-    warnings.push(...findNeverFalseClaims(subject));
+  // The other warnings name a cause, so this vague one would only distract from them, if they are certain to stay.
+  const isLast =
+    explored.hasVariants || warnings.every((each) => isAccepted(each, explored.acceptedWarnings));
+  if (explored.isComplete && isLast) warnings.push(...findNeverFalseClaims(subject));
   return {
     covers: [...describeExploration(parts, explored), ...describeOmittedCrashes(subject)],
     warnings,

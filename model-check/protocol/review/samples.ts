@@ -2,6 +2,7 @@
 
 import { upTo } from '../../containers/int-array.ts';
 import { noteSystemCall } from '../../gateway/call-count.ts';
+import { copyJson } from '../../json/draft.ts';
 import { getOwn } from '../../json/get-own.ts';
 import { actionEventOf, isFault } from '../../report/describe-step.ts';
 import type { Explored, LocalStep } from '../../system/system.ts';
@@ -12,6 +13,7 @@ import { dispatch, listHandlerNames } from '../parts/handler-runner.ts';
 import { readOperations } from '../parts/linearizable.ts';
 import type { ProtocolParts } from '../parts/parts.ts';
 import type { Any, AnyMessage, Send, View } from '../parts/types.ts';
+import { findFirstOrLoop } from './loops.ts';
 
 export interface Search extends Explored<Any, AnyMessage, Any> {
   /** After a search by slots, returns the states from which to sample calls in place of `statesOf`. */
@@ -63,9 +65,27 @@ export interface Subject extends ProtocolParts {
 export const sampleCalls = (parts: ProtocolParts, explored: Search): Subject => ({
   ...parts,
   explored,
-  handlerTrials: listHandlerTrials(parts, explored),
-  claimTrials: listClaimTrials(parts, explored).map(withCountedCalls),
+  handlerTrials: withoutLoops(listHandlerTrials(parts, explored)),
+  claimTrials: withoutLoops(listClaimTrials(parts, explored).map(withCountedCalls)),
 });
+
+/** The sampled states need not occur together. Each loop costs a timeout, so the first ends the trials of its function. */
+function withoutLoops(trials: readonly Trial[]): Trial[] {
+  const loopingPlaces = new Set<string>();
+  const returning = new Set<Trial>();
+  const tryOne = (index: number): boolean => {
+    const trial = trials[index]!;
+    if (loopingPlaces.has(trial.place)) return false;
+    attempt(() => trial.run(copyJson([...trial.states]), copyJson(trial.input), () => {}));
+    returning.add(trial);
+    return false;
+  };
+  for (let index = 0; index < trials.length; index++) {
+    index = findFirstOrLoop(index, trials.length, tryOne);
+    if (index < trials.length) loopingPlaces.add(trials[index]!.place);
+  }
+  return [...returning];
+}
 
 /** A trial bypasses the gateway. A handler's runs are counted where `choose` is set up for them. */
 const withCountedCalls = (trial: Trial): Trial => ({
@@ -85,7 +105,7 @@ export const attempt = (run: () => void): boolean => tryAlternatives(run, MAX_SA
 const STRIDES = [2, 3, 5, 7, 11, 13, 17, 19].map(Math.sqrt);
 
 /** Returns every combination of one element from each list or, if there are more than `count`, a sample of them. */
-function sampleCombinations(lists: readonly (readonly Any[])[], count: number): Any[][] {
+export function sampleCombinations(lists: readonly (readonly Any[])[], count: number): Any[][] {
   if (lists.reduce((product, { length }) => product * length, 1) <= count)
     return lists.reduce<Any[][]>(
       (rows, list) => rows.flatMap((row) => list.map((last) => [...row, last])),

@@ -21,15 +21,21 @@ export function findTrivialClaims({ properties, explored }: Subject): Warning[] 
     const warnings: Warning[] = [];
     const repeated = views.find((view, index) => views.indexOf(view) !== index);
     if (repeated)
-      warnings.push({ name: 'repeated-actor', text: `property "${name}" lists ${repeated.name} twice` });
+      warnings.push({
+        name: 'repeated-actor',
+        subject: name,
+        text: `property "${name}" lists ${repeated.name} twice`,
+      });
     if (clauses && !source?.observer && takesTooFewStates(source?.readers[0] as Reader))
       warnings.push({
         name: 'missing-parameter',
+        subject: name,
         text: `property "${name}" lists ${views.length} actors, but its function has fewer parameters; it gets one state for each actor`,
       });
     if (views.every(neverChanges))
       warnings.push({
         name: 'trivial-property',
+        subject: name,
         text: `property "${name}" is trivially true, because nothing that it reads ever changes`,
       });
     if (source?.observer)
@@ -58,6 +64,7 @@ function findUnansweredOperations(property: string, client: View, explored: Sear
     .filter((input) => !answered.has(input))
     .map((input) => ({
       name: 'unanswered-operation',
+      subject: property,
       text: `property "${property}" says nothing about the operation ${input} of ${client.name}, which never gets an output`,
     }));
 }

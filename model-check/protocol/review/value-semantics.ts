@@ -4,7 +4,9 @@
  * arguments in which one of these two things is restored. A different result shows that the function depends on it.
  */
 import { addField, canonical, deepFreeze } from '../../json/canonical.ts';
+import { isCollection } from '../../json/collections.ts';
 import { copyJson } from '../../json/draft.ts';
+import { isSameJson } from '../../json/equality.ts';
 import type { Warning } from '../../system/warning.ts';
 import type { Any, AnyMessage } from '../parts/types.ts';
 import { attempt, type Subject, type Trial } from './samples.ts';
@@ -29,6 +31,7 @@ export function findObjectAssumptions(subject: Subject): Warning[] {
     // A handler may pick an element of a list, and then correctly find that very element again by its identity.
     ...handlerTrials.flatMap((trial) => findUseOfIdentity(trial, /* sharesSiblings */ false)),
     ...claimTrials.flatMap((trial) => findUseOfIdentity(trial, /* sharesSiblings */ true)),
+    ...[...handlerTrials, ...claimTrials].flatMap((trial) => findUseOfConstants(trial, subject)),
   ];
 }
 
@@ -81,14 +84,54 @@ function findUseOfIdentity(trial: Trial, sharesSiblings: boolean): Warning[] {
   if (!shareEqualObjects(shared, sharesSiblings)) return [];
   const sharedResults = describeResults(trial, (args) => takeFrozenParts(args, shared));
   // A write to a shared object throws. That call says nothing, since the write would show in all places at once.
-  if (sharedResults === null || sharedResults === describeResults(trial)) return [];
-  return [
-    {
-      name: 'identity-comparison',
-      text: `${trial.place} compares objects or lists by identity, as ===, includes and Set do, but the checker makes copies, so equal values are not identical; if they should count as the same, compare their fields`,
-    },
-  ];
+  return sharedResults === null || sharedResults === describeResults(trial) ? [] : [warnOfIdentity(trial)];
 }
+
+/**
+ * Finds a comparison such as `self.votedFor === NOBODY`. Each part of a state that still has its initial value is
+ * replaced by the very object that the design has declared.
+ */
+function findUseOfConstants(trial: Trial, { actors }: Subject): Warning[] {
+  const copiesByConstant = new Map<Any, object>();
+  const placeIn = (whole: Any, declared: Any, isCopied: boolean): void => {
+    for (const [key, constant] of Object.entries<Any>(declared ?? {})) {
+      if (!isObject(constant) || isCollection(constant) || !isObject(whole?.[key])) continue;
+      if (Object.values(constant).some(isObject)) placeIn(whole[key], constant, isCopied);
+      else if (isSameJson(whole[key], constant)) {
+        copiesByConstant.getOrInsertComputed(constant, copyFlat);
+        addField(whole, key, isCopied ? copyFlat(constant) : constant);
+      }
+    }
+  };
+  const placeConstants = ({ states }: Arguments, isCopied: boolean): void => {
+    for (const [position, name] of trial.of.entries())
+      placeIn(states[position], actors.find((actor) => actor.name === name)?.initial, isCopied);
+  };
+  placeConstants(copyArguments(trial), /* isCopied */ true);
+  if (copiesByConstant.size === 0) return [];
+  const withConstants = describeResults(trial, (args) => placeConstants(args, /* isCopied */ false));
+  // The objects are the user's, so a write to one must be undone.
+  const written = [...copiesByConstant].filter(([constant, copy]) => !isSameJson(constant, copy));
+  for (const [constant, copy] of written) {
+    if (Array.isArray(constant)) constant.length = 0;
+    for (const key of Object.keys(constant)) delete constant[key];
+    Object.assign(constant, copy);
+  }
+  if (withConstants === null || written.length > 0) return [];
+  const withCopies = describeResults(trial, (args) => placeConstants(args, /* isCopied */ true));
+  return withConstants === withCopies ? [] : [warnOfIdentity(trial)];
+}
+
+const isObject = (value: unknown): boolean => typeof value === 'object' && value !== null;
+
+/** Unlike `copyJson`, this copy keeps the order of the keys and the undefined fields, so only its identity differs. */
+const copyFlat = (value: object): object =>
+  Object.assign(Array.isArray(value) ? [] : Object.create(Object.getPrototypeOf(value)), value);
+
+const warnOfIdentity = ({ place }: Trial): Warning => ({
+  name: 'identity-comparison',
+  text: `${place} compares objects or lists by identity, as ===, includes and Set do, but the checker makes copies, so equal values are not identical; if they should count as the same, compare their fields`,
+});
 
 /**
  * Replaces equal objects in the arguments by one frozen object, and returns whether there were any. The states

@@ -1,4 +1,5 @@
 import {
+  checkVariants,
   describeVariantResult,
   type Expectation,
   formatVariantLines,
@@ -7,6 +8,7 @@ import {
   nameVariant,
   selectExpectedProperty,
   type VariantResult,
+  type VariantSearch,
 } from '../../check/variants.ts';
 import {
   formatRunLines,
@@ -21,7 +23,8 @@ import { EXIT_STATUS_BY_VERDICT } from '../exit-status.ts';
 import { appendToOutputFile, writeOutputFile } from '../files.ts';
 import { type LoadedSystem, loadRequestedSystem } from '../load-system.ts';
 import { loadDesign, withModuleErrors } from '../module.ts';
-import type { CheckRequest } from '../request.ts';
+import { type CheckRequest, getWarningPolicy } from '../request.ts';
+import type { RunOptions } from '../run-options.ts';
 import { runSearch } from './check.ts';
 
 /** Returns the exit status: 0 if all verdicts are as expected, 1 if one is not, and otherwise 3. */
@@ -37,7 +40,7 @@ export async function runVariants(request: CheckRequest): Promise<number> {
       const property = selectExpectedProperty(expectation, built.system);
       checks.push({ expectation, built, request: { ...variantRequest, run: { ...run, property } } });
     }
-    return await runChecks(checks);
+    return await runChecks(checks, run);
   });
 
   if (run.json) printJson({ variants: results.map(toJson) });
@@ -71,18 +74,21 @@ interface VariantCheck {
   readonly request: CheckRequest;
 }
 
-async function runChecks(checks: readonly VariantCheck[]): Promise<VariantResult[]> {
+async function runChecks(checks: readonly VariantCheck[], run: RunOptions): Promise<VariantResult[]> {
   // Each search handles a signal by itself. This controller makes the signal stop the later searches as well.
   const controller = new AbortController();
   const abort = () => controller.abort();
   process.once('SIGINT', abort).once('SIGTERM', abort);
   try {
-    const results: VariantResult[] = [];
-    for (const { expectation, built, request } of checks) {
-      const report = await runSearch(built, request, undefined, { interrupted: controller.signal });
-      results.push({ ...expectation, system: built.system, report });
-    }
-    return results;
+    const searches = checks.map(({ expectation, built, request }) => {
+      const search: VariantSearch = ({ strict, onVariantExplored }) =>
+        runSearch(built, { ...request, run: { ...request.run, strict } }, undefined, {
+          interrupted: controller.signal,
+          onVariantExplored,
+        });
+      return { ...expectation, system: built.system, search };
+    });
+    return await checkVariants(searches, getWarningPolicy(run));
   } finally {
     process.off('SIGINT', abort).off('SIGTERM', abort);
   }

@@ -11,7 +11,7 @@ async function listFieldWarnings(behaviour: Partial<AnyBehaviour>) {
       start(self, send) {
         if (self.isDone) return;
         self.isDone = true;
-        send('server', { type: 'prepare', ballot: 1 });
+        send('server', { type: 'prepare', ballot: 7 });
         send('server', { type: 'read' });
       },
     },
@@ -49,7 +49,7 @@ function countUp(self: Any, { ballot }: Any) {
 
 function advanceRing(self: Any, { ballot }: Any) {
   if (ballot === undefined) return;
-  while (self.ballot !== ballot) self.ballot = (self.ballot + 1) % 4;
+  while (self.ballot !== ballot) self.ballot = (self.ballot + 1) % 8;
 }
 
 function addEntries(self: Any, { type, ballot }: Any) {
@@ -130,7 +130,7 @@ test.each<[string, Partial<AnyBehaviour>, string]>([
     '"accepts" of server reads "ballot" of the message "read"',
   ],
   [
-    'is compared with a value that no message has',
+    'is compared with the value of another message',
     { accepts: (_, { ballot }) => ballot !== 7 },
     '"accepts" of server reads "ballot" of the message "read"',
   ],
@@ -208,9 +208,12 @@ test.each<[string, Partial<AnyBehaviour>, string]>([
 
 test('the warning about a field of another type gives a remedy that works', async () => {
   const isRead = (type: string) => type === 'read';
-  expect(await listFieldWarnings({ accepts: (_, { type, ballot }) => isRead(type) || ballot > 0 })).toEqual([
+  expect(await listFieldWarnings({ accepts: (_, { ballot }) => ballot > 0 })).toEqual([
     expect.stringContaining('write message.ballot'),
   ]);
+  expect(await listFieldWarnings({ accepts: (_, { type, ballot }) => isRead(type) || ballot > 0 })).toEqual(
+    [],
+  );
   expect(
     await listFieldWarnings({ accepts: (_, message) => isRead(message.type) || message.ballot > 0 }),
   ).toEqual([]);
@@ -222,9 +225,9 @@ test('the warning about a field of no type does not blame destructuring', async 
 });
 
 /** The server counts to `limit`, and uses the ballot of a `read` only at `countOfUse`. */
-function listWarningsOfCounter(limit: number, countOfUse: number, log = '') {
+function listWarningsOfCounter(limit: number, countOfUse: number) {
   return listFieldWarnings({
-    state: { ballot: 0, reads: 0, count: 0, countOfUse, log },
+    state: { ballot: 0, reads: 0, count: 0, countOfUse },
     steps: { count: (self) => (self.count = Math.min(self.count + 1, limit)) },
     accepts: (self, { type, ballot }) => (type === 'read' && self.count !== self.countOfUse) || ballot !== 7,
   });
@@ -233,8 +236,4 @@ function listWarningsOfCounter(limit: number, countOfUse: number, log = '') {
 test('a field causes a warning if one of many states uses it', async () => {
   expect(await listWarningsOfCounter(500, 337)).toHaveLength(1);
   expect(await listWarningsOfCounter(500, -1)).toEqual([]);
-});
-
-test('a field keeps its warning if the states are too large to try', async () => {
-  expect(await listWarningsOfCounter(500, -1, 'x'.repeat(5_000))).toHaveLength(1);
 });

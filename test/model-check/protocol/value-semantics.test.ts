@@ -77,6 +77,31 @@ describe('a comparison of objects by identity', () => {
     },
   });
 
+  test('gets a warning if the other object is a constant of the initial state', async () => {
+    const nobody = { name: '' };
+    const voting = (isFree: (self: Any) => boolean) =>
+      alone({
+        state: { votedFor: nobody, votes: 0 },
+        steps: {
+          vote(self) {
+            if (self.votes === 0 || isFree(self)) self.votes = Math.min(2, self.votes + 1);
+          },
+        },
+      });
+    expect(await warningsOf(voting((self) => self.votedFor === nobody))).toHaveLength(1);
+    expect(await warningsOf(voting((self) => self.votedFor.name === nobody.name))).toEqual([]);
+  });
+
+  test('leaves the declared objects as they are, and ignores the order of their keys', async () => {
+    const state = { seen: { b: 0, a: 0 }, log: [] };
+    const steps: Record<string, Handler> = {
+      see: (self) => (self.seen[choose(Object.keys(self.seen))] = 1),
+      pick: (self) => self.log.length === 0 && self.log.push(choose(Object.keys(self.seen))),
+    };
+    expect(await warningsOf(alone({ state, steps }))).toEqual([]);
+    expect(JSON.stringify(state)).toBe('{"seen":{"b":0,"a":0},"log":[]}');
+  });
+
   test('gets a warning in a property', async () => {
     const design = sending(
       put,

@@ -341,12 +341,12 @@ test('a claim that covers only some properties names the others', async () => {
   });
   const properties = [createProperty(p, node), p.deadlockFree('moves', [node], isDone)];
   const design = p.system('mixed', { actors: [node], properties });
-  expect((await searchSystem(design)).covers.slice(1, -1)).toEqual([
+  expect((await searchSystem(design)).covers.slice(1, -2)).toEqual([
     'every order, delay and duplication of messages',
     'lost messages too, but not for "moves"',
     'for "moves", no message is lost: each can always be delivered, even a second time',
   ]);
-  expect((await searchSystem(design, { properties: ['safe'] })).covers.slice(1, -1)).toEqual([
+  expect((await searchSystem(design, { properties: ['safe'] })).covers.slice(1, -2)).toEqual([
     'every order, delay, duplication and loss of messages',
   ]);
 });

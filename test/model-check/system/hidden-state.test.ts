@@ -202,7 +202,7 @@ test('a pure design passes, whatever it uses of Node and whatever changes next t
   const report = await check(design, { peakMemory: () => ++progress, maxMemory: 1e9 });
   expect([report.verdict, report.covers, progress > 0]).toEqual([
     'holds',
-    ['actors: node', 'no crashes'],
+    ['actors: node', 'no crashes', expect.stringContaining('as values')],
     true,
   ]);
 });

@@ -1,0 +1,38 @@
+/** The review calls the user's functions with states that no run reaches, in which a correct function may loop. */
+import { getNodeModule } from '../../purity/node-module.ts';
+import { forgetRunningHandler } from '../parts/choices.ts';
+
+/** A call that takes this long counts as a loop. */
+const LOOP_TIMEOUT_MS = 250;
+
+/**
+ * Returns the first index from `start` for which `test` returns true or does not return, and otherwise `end`. A timeout
+ * needs a thread, so the calls share one, and the call that it interrupts gets a new one. A browser has no timeout.
+ */
+export function findFirstOrLoop(start: number, end: number, test: (index: number) => boolean): number {
+  let index = start;
+  const search = (): void => {
+    while (index < end && !test(index)) index++;
+  };
+  for (let first = -1; index !== first;) {
+    first = index;
+    if (returnsInTime(search)) break;
+  }
+  return index;
+}
+
+function returnsInTime(task: () => void): boolean {
+  const vm = getNodeModule('node:vm');
+  if (!vm) {
+    task();
+    return true;
+  }
+  try {
+    vm.runInNewContext('task()', { task }, { timeout: LOOP_TIMEOUT_MS });
+    return true;
+  } catch (error) {
+    if (Object(error).code !== 'ERR_SCRIPT_EXECUTION_TIMEOUT') throw error;
+    forgetRunningHandler();
+    return false;
+  }
+}

@@ -1,0 +1,116 @@
+/** A warning that the design itself refutes is not given, and a false alarm can be accepted for one subject. */
+import { describe, expect, test } from 'vitest';
+import { assertVariants, check, design, protocol } from '../../src/index.ts';
+import { formatWarnings } from '../../src/report/caveats.ts';
+import type { Any } from '../model-check/untyped.ts';
+
+const listEntries = ({ namedWarnings = [] }: Any) =>
+  namedWarnings.map(({ name, subject }: Any) => `${name}:${subject}`);
+
+/** Random changes never make `rare` false, because only the bug knows the number. */
+function createOrder({ refunds = false, hasBug = false, hasTypo = false }) {
+  const { actor, always, system } = protocol<never>();
+  const order = actor('order', {
+    state: { paid: 0 } as Any,
+    steps: {
+      pay(self) {
+        if (self.paid === 0 && !self.refundedAt) self.paid = hasBug ? 4711 : 5;
+      },
+      refund(self) {
+        if (refunds && self.paid > 0) Object.assign(self, { paid: 0, refundedAt: 1 });
+      },
+    },
+  });
+  const properties = [always("it's rare", [order], ({ paid }) => paid !== 4711)];
+  if (hasTypo) properties.push(always('typo', [order], ({ paid }) => Number.isNaN(paid) === false));
+  return system('order', { actors: [order], properties });
+}
+
+describe('with variants', () => {
+  const refunds = { parameters: { refunds: true } };
+  const bug = { parameters: { hasBug: true }, violates: "it's rare" };
+  const checkVariants = (variants: Any, hasTypo = false) =>
+    assertVariants(
+      design({ parameters: { refunds: false, hasBug: false, hasTypo }, variants, system: createOrder }),
+    );
+
+  test('a property, a rule and a field get no warning if one variant uses them', async () => {
+    await expect(checkVariants({ refunds, bug })).resolves.toBeUndefined();
+  });
+
+  test.each([
+    ['never-false', { refunds }],
+    ['unfired-rule', { bug }],
+    ['unknown-field', { bug }],
+  ])('the warning %s stays without that variant', async (name, variants) => {
+    await expect(checkVariants(variants)).rejects.toThrow(`[${name}]`);
+  });
+
+  test('a refuted warning does not hide that another property is never false', async () => {
+    await expect(checkVariants({ refunds, bug }, /* hasTypo */ true)).rejects.toThrow(
+      /\(default\): warning: the function of "typo" is never false/,
+    );
+  });
+});
+
+test('a warning that is accepted for one subject stays for the others', async () => {
+  const checkOrder = (hasTypo: boolean) =>
+    check(createOrder({ refunds: true, hasTypo }), { acceptedWarnings: ["never-false:it's rare"] });
+  expect(await checkOrder(false)).toMatchObject({ verdict: 'holds' });
+  expect(listEntries(await checkOrder(true))).toEqual(['never-false:typo']);
+});
+
+test('the hint accepts only the subject, in a form that can be pasted', async () => {
+  expect(formatWarnings(await check(createOrder({ refunds: true }))).at(-1)).toBe(
+    String.raw`for a false alarm, add --accept-warning 'never-false:it'\''s rare', or acceptedWarnings: ['never-false:it\'s rare'] in code`,
+  );
+});
+
+test.each([
+  ['a guard after the choice', [true], []],
+  ['a failure that does nothing', [true, false], ['forced-choice:run']],
+])('a fair step with %s', async (_, outcomes, entries) => {
+  const { actor, choose, eventually, system } = protocol<never>();
+  const world = actor('world', {
+    state: { a: 'ready', b: 'ready' },
+    steps: {
+      run(self) {
+        const job = choose(['a', 'b'] as const);
+        if (choose(outcomes) && self[job] === 'ready') self[job] = 'done';
+      },
+    },
+  });
+  const properties = [eventually('done', [world], ({ a, b }) => a === 'done' && b === 'done')];
+  const report = await check(system('jobs', { actors: [world], fairness: { weak: ['run'] }, properties }));
+  expect(listEntries(report)).toEqual(entries);
+});
+
+describe('a correct predicate that loops in a state which no run reaches', () => {
+  const reachesRoot = (parents: Any, node: string) => {
+    while (node !== 'root') node = parents[node];
+    return true;
+  };
+
+  test('passes if that state has random changes', async () => {
+    const { actor, always, system } = protocol<never>();
+    const tree = actor('tree', {
+      state: { a: 'root', b: 'root' },
+      steps: { hang: (self) => (self.b = 'a') },
+    });
+    const properties = [always('rooted', [tree], (parents) => reachesRoot(parents, 'b'))];
+    expect(await check(system('tree', { actors: [tree], properties }))).toMatchObject({ verdict: 'holds' });
+  });
+
+  test('passes if that state combines the states of two actors', async () => {
+    const { action, actor, always, system } = protocol<never>();
+    const [a, b] = [actor('a', { state: { parent: 'root' } }), actor('b', { state: { parent: 'a' } })];
+    const swap = action('swap', [a, b], (left, right) => {
+      [left.parent, right.parent] = left.parent === 'root' ? ['b', 'root'] : ['root', 'a'];
+    });
+    const properties = [
+      always('rooted', [a, b], (left, right) => reachesRoot({ a: left.parent, b: right.parent }, 'a')),
+    ];
+    const report = await check(system('pair', { actors: [a, b], actions: [swap], properties }));
+    expect(report).toMatchObject({ verdict: 'holds' });
+  });
+});
