@@ -14,18 +14,21 @@ import { sampleRaftServers } from '../conformance/kinds/raft-servers.ts';
 import { formatCounterexampleLines } from '../report/counterexample.ts';
 import { formatReplaySummary, type ReplayResult, toReplayResult } from '../report/replay.ts';
 import { renderWithoutColors } from '../report/terminal.ts';
-import { replayRun } from '../runs/replay.ts';
 import { parseSavedViolation, type ReplayableReport } from '../runs/saved-report.ts';
 import { assertServiceFixed } from '../service/check.ts';
 import { InputError, type PlaceFormatter } from '../support/input-error.ts';
+import { withLoopWatchdog } from '../support/loop-watchdog.ts';
 import { readJson } from '../support/read-input.ts';
 import type { AnySystem } from '../systems/registry.ts';
+import { findSource } from './realm/source.ts';
+import { replayDesign } from './replay-design.ts';
 
 type Subject = string | NonNullable<CallOptions['createServer']> | AnySystem;
 
 export async function assertFixed(
   file: string | URL,
   subject: Subject,
+  callerStack?: string,
 ): Promise<Pick<ReplayResult, 'replayed' | 'skipped'>> {
   if (!subject) throw new InputError('assertFixed: expected a server or a system as the second argument');
   const path = file instanceof URL ? fileURLToPath(file) : file;
@@ -34,9 +37,11 @@ export async function assertFixed(
   if (Object(json).system === 'service' && !('counterexample' in Object(json)))
     return await assertServiceFixed(json, subject, locate);
   const saved = parseSavedViolation(json, locate);
-  const replay = await (typeof subject === 'object'
-    ? replayDesign(saved, subject, locate)
-    : replayServers(saved, subject, locate));
+  const replay = await withLoopWatchdog({}, () =>
+    typeof subject === 'object'
+      ? replaySystem(saved, subject, locate, callerStack)
+      : replayServers(saved, subject, locate),
+  );
   const result = toReplayResult(replay, saved.counterexample.steps.length);
   if (result.outcome === 'passed') return result;
 
@@ -48,10 +53,11 @@ export async function assertFixed(
   throw new Error([`${path}: ${summary}`, ...run].map(renderWithoutColors).join('\n'));
 }
 
-async function replayDesign(
+async function replaySystem(
   saved: ReplayableReport,
   declared: AnySystem,
   locate: PlaceFormatter,
+  callerStack: string | undefined,
 ): Promise<Replay> {
   refuseUnknownFields(declared);
   const system = toPlainSystem(declared);
@@ -59,8 +65,7 @@ async function replayDesign(
     throw new InputError(`assertFixed: expected the system ${saved.system}, which the report is about`);
   if (filterProgramActors(system.actors).length > 0)
     return await replayPrograms(searchDesignPrograms(system), saved, DEFAULT_CALL_LIMITS, locate);
-  const selected = saved.properties?.map(({ name }) => name);
-  return { ...replayRun(system, saved.counterexample, selected), system };
+  return await replayDesign({ system, source: findSource(declared, callerStack) }, saved);
 }
 
 function replayServers(

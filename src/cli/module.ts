@@ -154,9 +154,9 @@ export async function loadModuleFromReport(
   path: string,
   place: string,
   selection: Selection,
-): Promise<AnySystem> {
+): ReturnType<typeof loadModule> {
   // Let `loadModule` report the missing file.
-  if (!existsSync(path)) return (await loadModule(path, selection)).system;
+  if (!existsSync(path)) return await loadModule(path, selection);
   const relativePath = relative(realpathSync('.'), realpathSync(path));
   const isBelowCurrentFolder = !isAbsolute(relativePath) && relativePath.split(sep)[0] !== '..';
   if (!isBelowCurrentFolder || !statSync(path).isFile())
@@ -164,7 +164,7 @@ export async function loadModuleFromReport(
       `${place}: ${previewValue(path)}: expected a file below the current folder, because loading a module named by a report runs its code`,
     );
   printToStderr(`${place}: running ${relativePath}`);
-  return (await loadModule(path, selection)).system;
+  return await loadModule(path, selection);
 }
 
 /** A user's module may load its own copy of the package, whose SystemError is another class. */

@@ -8,7 +8,7 @@ import { formatChanges } from './changes.ts';
 import { colors as pc } from './colors.ts';
 import { formatStderrLines } from './terminal.ts';
 
-export const EXIT_STATUS_BY_OUTCOME = { passed: 0, violated: 1, unmatched: 3 } as const;
+export const EXIT_STATUS_BY_OUTCOME = { passed: 0, violated: 1, unmatched: 3, incomplete: 3 } as const;
 
 const MAX_MESSAGE_CHARS = 2000;
 
@@ -20,38 +20,44 @@ export interface ReplayResult {
   /** The number of saved steps that had nothing to deliver, or whose event was not enabled. */
   readonly skipped: number;
   readonly violated: string | null;
-  /** The facts of the violation, or the reason why the run cannot be matched. */
+  /** The facts of the violation, the reason why the run cannot be matched, or the warning. */
   readonly facts: string | null;
+  /** What has been checked besides the saved run. If this field is present, a violation is that of another run. */
+  readonly alsoChecked?: string;
 }
 
-export function toReplayResult(
-  { replayed, differences: { skipped, doubt } }: ReplayedRun,
-  savedLength: number,
-): ReplayResult {
+export function toReplayResult(run: ReplayedRun, savedLength: number): ReplayResult {
+  const { replayed, differences, alsoChecked, warning } = run;
+  const { skipped, doubt } = differences;
+  const common = { replayed: replayed && !alsoChecked ? replayed.length : savedLength - skipped, skipped };
+  const scope = alsoChecked && { alsoChecked };
   if (replayed)
-    return {
-      outcome: 'violated',
-      replayed: replayed.length,
-      skipped,
-      violated: replayed.property,
-      facts: replayed.facts,
-    };
-  const outcome = doubt === undefined ? 'passed' : 'unmatched';
-  return { outcome, replayed: savedLength - skipped, skipped, violated: null, facts: doubt ?? null };
+    return { outcome: 'violated', ...common, violated: replayed.property, facts: replayed.facts, ...scope };
+  if (doubt !== undefined) return { outcome: 'unmatched', ...common, violated: null, facts: doubt };
+  return {
+    outcome: warning ? 'incomplete' : 'passed',
+    ...common,
+    violated: null,
+    facts: warning ?? null,
+    ...scope,
+  };
 }
 
 /** @param subject what has taken the steps, as in "the current servers" */
 export function formatReplaySummary(
-  { outcome, replayed, skipped, violated, facts }: ReplayResult,
+  { outcome, replayed, skipped, violated, facts, alsoChecked }: ReplayResult,
   subject: string,
   property: string,
 ): string {
   if (outcome === 'unmatched')
     return `cannot match the saved run with ${subject}: ${facts}. Run the check again`;
   const skips = skipped > 0 ? `, and skipped ${skipped} that had nothing to deliver or to fire` : '';
-  const verdict =
-    outcome === 'violated' ? `${violated} is violated` : `this run no longer violates ${property}`;
-  return `replayed ${formatCount(replayed, 'step')} on ${subject}${skips}: ${verdict}`;
+  const start = `replayed ${formatCount(replayed, 'step')} on ${subject}${skips}`;
+  if (outcome === 'violated')
+    return `${start}: ${alsoChecked ? `another run violates ${violated}` : `${violated} is violated`}`;
+  const passed = `${start}: this run no longer violates ${property}`;
+  if (outcome === 'incomplete') return `${passed}, but a check warns that ${facts}`;
+  return alsoChecked ? `${passed}; also checked: ${alsoChecked}` : passed;
 }
 
 /** Lists each step with what its server has printed, changed and sent. */

@@ -4,9 +4,7 @@ import {
   type CounterexampleStep,
   describeStep,
   type Envelope,
-  isSameJson,
   linksOf,
-  NO_EXCEPTION,
   type Property,
   type ReferenceStep,
   type System,
@@ -14,17 +12,27 @@ import {
   withExceptionsAsViolations,
   wrapWithProperties,
 } from '../../model-check/internal.ts';
+import { formatCount } from '../support/words.ts';
 import { type Counterpart, Counterparts } from './counterparts.ts';
 import { findRecordedInitialState, toComparisonKey } from './follow.ts';
+import { searchAround } from './neighbourhood.ts';
 import { findViolationOfReplay } from './violation.ts';
 
 export interface ReplayedRun {
   /** The steps as the system takes them now. */
   readonly steps: CounterexampleStep[];
-  /** The run up to its violation, if it still has one. */
+  /** The run up to its violation if it still has one, or else another run with a violation. */
   readonly replayed: Counterexample | undefined;
   readonly differences: Differences;
+  /** What has been checked besides the saved run, as in "2,000 states around it". Only set if that run passes. */
+  readonly alsoChecked?: string | undefined;
+  /** A warning of the check that follows the replay of a design. */
+  readonly warning?: string | undefined;
 }
+
+/** The limits of the search around a run. Each step of an external program takes a call of that program. */
+const MAX_STATES_AROUND_DESIGN = 2000;
+const MAX_STATES_AROUND_PROGRAMS = 500;
 
 /** How a replay has differed from the saved run. */
 export class Differences {
@@ -43,70 +51,88 @@ export class Differences {
 }
 
 /** A property that one state or one step can violate. */
-const isSafety = ({ clauses, step, globalStep }: Property<never, never, never>): boolean =>
-  (clauses ?? step ?? globalStep) !== undefined;
+const isSafety = ({ clauses, step, globalStep, finalStates }: Property<never, never, never>): boolean =>
+  (clauses ?? step ?? globalStep ?? finalStates) !== undefined;
 
-/** Keeps the system's own properties, because a wrong fix may only remove the assertion that has thrown. */
-function guardHandlers<S, M extends Envelope, E>(declared: System<S, M, E>): System<S, M, E> {
+/** Any further step may open a cycle again, while the bug is only one step further away. */
+export const describeLivenessDoubt = ({ property }: Counterexample): string =>
+  `one run cannot show that ${property} holds now`;
+
+function wrapDesign<S, M extends Envelope, E>(
+  declared: System<S, M, E>,
+  isOwn: (property: Property<S, M, E>) => boolean,
+): System<S, M, E> {
   const guarded = withExceptionsAsViolations(declared);
-  return { ...guarded, properties: [...guarded.properties, ...declared.properties] };
+  // The saved check may have ended before it validated the properties of whole runs.
+  const properties = declared.properties.filter(
+    (each) => isOwn(each) || !(each.eventually ?? each.possibleRun),
+  );
+  const wrapped = wrapWithProperties(guarded, [...guarded.properties, ...properties]);
+  // The gateway records calls for the purity test until it repeats them. No test is wanted here, so end that now.
+  wrapped.gateway.repeatCalls();
+  return wrapped.system;
 }
 
 /**
- * @param selected the properties of the saved check. The run may now violate another of its requirements.
- * @param hasPrograms whether external programs play some actors. The gateway would turn their errors into SystemErrors.
+ * Takes the run and, if it no longer has a violation, searches the states around it.
+ *
+ * @param selected the properties to judge if external programs play some actors. A design is judged by all of its own.
  * @throws SystemError for a mistake that a check refuses too, such as misspelt `clauses`, which must not pass as a fix
  */
 export function replayRun<S, M extends Envelope, E>(
   declared: System<S, M, E>,
   { property: name, steps: recorded, initial, repeated = 0 }: Counterexample,
-  selected: readonly string[] = [],
-  hasPrograms = false,
+  selected?: readonly string[],
 ): ReplayedRun & { readonly offered: readonly unknown[] } {
-  const isException = name === NO_EXCEPTION;
-  const base = isException ? guardHandlers(declared) : declared;
   const isOwn = (property: Property<S, M, E>): boolean =>
     toComparisonKey(property.name) === toComparisonKey(name);
-  // The report of a random walk to an exception does not say which of the system's properties were selected.
-  const isSelected = (property: Property<S, M, E>): boolean =>
-    selected.includes(property.name) || (isException && selected.every((each) => each === name));
-  // The saved check may have ended before it validated the remaining properties.
-  const properties = base.properties.filter(
-    (each) => isOwn(each) || (isSelected(each) && !each.eventually && !each.possibleRun),
-  );
-  const wrapped = wrapWithProperties(base, properties);
-  // The gateway records calls for the purity test until it repeats them. No test is wanted here, so end that now.
-  wrapped.gateway.repeatCalls();
-  const system = hasPrograms ? base : wrapped.system;
+  // The gateway would turn the errors of programs into SystemErrors.
+  const system = selected ? declared : wrapDesign(declared, isOwn);
   const own = system.properties.find(isOwn);
-  const others = system.properties.filter(
-    (each) => each !== own && isSelected(each) && each.kind === 'requirement' && !each.notApplicable,
-  );
+  const isSelected = (each: Property<S, M, E>): boolean =>
+    !each.notApplicable && (!selected || (selected.includes(each.name) && each.kind === 'requirement'));
+  const judged = [
+    ...(own ? [own] : []),
+    ...system.properties.filter((each) => each !== own && isSelected(each)),
+  ].filter((each) => isSafety(each as never));
   const differences = new Differences();
   if (!own) differences.doubt = `the system has no property ${name}`;
   const initialState = findRecordedInitialState(system, initial);
   if (!initialState) {
     differences.doubt ??= 'the system does not have the initial state of the run';
+    differences.skipped = recorded.length;
     return { steps: [], replayed: undefined, differences, offered: [] };
   }
 
   const taken: ReferenceStep<S, M, E>[] = [];
   const steps: CounterexampleStep[] = [];
   const offered: unknown[] = [];
-  const judge = (property: Property<S, M, E>, cycleLength = 0): Counterexample | undefined => {
-    const run = { initialState, steps: taken, repeated: cycleLength };
-    const facts = findViolationOfReplay(system, property, run);
+  const judge = (
+    property: Property<S, M, E>,
+    run: readonly ReferenceStep<S, M, E>[],
+    cycleLength = 0,
+  ): Counterexample | undefined => {
+    const facts = findViolationOfReplay(system, property, {
+      initialState,
+      steps: run,
+      repeated: cycleLength,
+    });
     if (facts === undefined) return undefined;
-    const fields = { ...(initial && { initial }), ...(property.eventually && { repeated: cycleLength }) };
     return {
       property: property.name,
       statement: property.statement,
-      length: steps.length,
-      steps: [...steps],
+      length: run.length,
+      steps: run.map((step, index) => describeStep(system, step, index + 1)),
       facts,
-      ...fields,
+      ...(initial && { initial }),
+      ...(property.eventually && { repeated: cycleLength }),
     };
   };
+  const judgeAll = (run: readonly ReferenceStep<S, M, E>[]): Counterexample | undefined =>
+    judged
+      .values()
+      .map((property) => judge(property, run))
+      .find(Boolean);
 
   const counterparts = new Counterparts();
   let state = initialState;
@@ -126,14 +152,17 @@ export function replayRun<S, M extends Envelope, E>(
     steps.push(described);
     state = found.next;
     if (index >= recorded.length - repeated) cycleLength += 1;
-    for (const property of [...(own ? [own] : []), ...others])
-      if (isSafety(property as never)) earlier ??= judge(property);
+    earlier ??= judgeAll(taken);
   }
   if (steps.length === 0 && recorded.length > 0) differences.doubt ??= 'none of its steps is possible';
-  // Any further step may open a cycle or a final state again, while the bug is only one step further away.
-  if (own?.eventually || own?.finalStates) differences.doubt ??= `one run cannot show that ${name} holds now`;
   // The unchanged run violates its own property at its end, whatever else it has violated on the way.
-  return { steps, replayed: (own && judge(own, cycleLength)) ?? earlier, differences, offered };
+  const replayed = (own && judge(own, taken, cycleLength)) ?? earlier;
+  if (replayed) return { steps, replayed, differences, offered };
+
+  const maxSize = selected ? MAX_STATES_AROUND_PROGRAMS : MAX_STATES_AROUND_DESIGN;
+  const { size, violating } = searchAround({ ...system, properties: judged }, initialState, taken, maxSize);
+  const alsoChecked = `${formatCount(size, 'state')} around it`;
+  return { steps, replayed: violating && judgeAll(violating), differences, offered, alsoChecked };
 }
 
 /** Returns the enabled step that plays the part of a recorded one. */
@@ -175,19 +204,13 @@ function findStep<S, M extends Envelope, E>(
   for (const match of matches) differences.noteDelivery(recorded, match!);
   if (changed) return changed;
 
-  // The options of `choose` may have changed, and any of them may lead to the bug.
+  // The options of `choose` may have changed. The search around the run tries the other options.
   const withoutChoice = (full: unknown) => toComparisonKey({ ...Object(full), choice: null });
   const wanted = withoutChoice({ ...Object(event), ...fields });
   const otherChoice = enabled.find(
     ({ steps: [first] }) => isActor(first?.actor) && withoutChoice(first?.event) === wanted,
   );
-  if (otherChoice) {
-    // A guard that ends the handler before its choice is a fix.
-    const { before, after, queued, event: taken } = otherChoice.steps[0]!;
-    if (Object(taken).choice || queued || !isSameJson(before, after))
-      differences.doubt ??= `step ${number} has other choices now`;
-    return otherChoice;
-  }
+  if (otherChoice) return otherChoice;
 
   if (!system.actors.some(({ name }) => isActor(name)))
     differences.doubt ??= `step ${number} needs the actor ${actor}`;

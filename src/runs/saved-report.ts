@@ -12,6 +12,7 @@ const ReplayableReport = z.object({
   /** Present if the check explored only the runs that demonstrate a mutant. */
   restricted: z.string().optional(),
   counterexample: Counterexample,
+  acceptedWarnings: Report.shape.acceptedWarnings,
   guiltyAnswers: Report.shape.guiltyAnswers,
   /** Only the checks of external programs have the property `well-behaved`. */
   properties: z.array(z.object({ name: z.string(), kind: z.string().optional() })).optional(),

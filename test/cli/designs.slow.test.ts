@@ -47,7 +47,9 @@ describe('--param', () => {
     const found = await report(path, '--mutant', 'naive', '--param', 'limit=1', '--param', 'steps=[1]');
     expect((await synod('replay', temporaryFile('found.json', found))).status).toBe(1);
     const withDefaults = { ...found, configuration: { module: path } };
-    expect((await synod('replay', temporaryFile('found.json', withDefaults))).status).toBe(0);
+    expect((await synod('replay', temporaryFile('found.json', withDefaults))).stdout).toContain(
+      'another run violates',
+    );
   });
 
   test('a checkpoint keeps the parameters', async () => {

@@ -1,8 +1,17 @@
 /** The saved run of a design, after its author has changed the design. */
 import { beforeAll, expect, test } from 'vitest';
 import { type Counterexample, check, protocol, type System } from '../../model-check/index.ts';
+import { replayDesign } from '../../src/check/replay-design.ts';
 import { toReplayResult } from '../../src/report/replay.ts';
-import { replayRun } from '../../src/runs/replay.ts';
+import type { Any } from '../model-check/untyped.ts';
+
+async function replay(system: Any, counterexample: Counterexample) {
+  const source = { kind: 'unloadable', reason: 'it is defined in a test' } as const;
+  return toReplayResult(
+    await replayDesign({ system, source }, { counterexample } as Any),
+    counterexample.length,
+  );
+}
 
 function createShop({
   isFixed = false,
@@ -49,17 +58,83 @@ test.each([
   ['no change', {}, { outcome: 'violated', violated: 'charged-once', replayed: 3, skipped: 0 }],
   ['a new field', { fields: { version: 2 } }, { outcome: 'violated', violated: 'charged-once', replayed: 3 }],
   ['a new choice', { chooses: true }, { outcome: 'violated' }],
-  ['a new choice and the fix', { chooses: true, isFixed: true }, { outcome: 'unmatched' }],
-  ['the fix', { isFixed: true }, { outcome: 'passed' }],
+  ['a new choice and the fix', { chooses: true, isFixed: true }, { outcome: 'passed' }],
+  ['the fix', { isFixed: true }, { outcome: 'passed', alsoChecked: 'all reachable states' }],
   ['a fix that breaks another property', { isFixed: true, overcharges: true }, { violated: 'right-price' }],
+  ['a renamed step', { step: 'buy' }, { outcome: 'violated', violated: 'charged-once' }],
   [
-    'a renamed step',
-    { step: 'buy' },
+    'a renamed step and the fix',
+    { step: 'buy', isFixed: true },
     { outcome: 'unmatched', facts: expect.stringContaining('step 1 needs') },
   ],
-])('after %s', (_, change, result) => {
-  const run = replayRun(createShop(change), saved, ['charged-once', 'right-price']);
-  expect(toReplayResult(run, saved.length)).toMatchObject(result);
+])('after %s', async (_, change, result) => {
+  expect(await replay(createShop(change), saved)).toMatchObject(result);
+});
+
+/** The bug needs 12 steps of the client first, and six counters put that beyond the first 20,000 states of a check. */
+function createBank(version: string) {
+  const { actor, always, system } = protocol<{ type: 'charge' }>();
+  const client = actor('client', {
+    state: { age: 0, hasPaid: false },
+    steps: {
+      wait: (self) => (self.age = Math.min(self.age + 1, 12)),
+      pay(self, send) {
+        if (self.age < 12 || self.hasPaid) return;
+        self.hasPaid = true;
+        send('bank', { type: 'charge' });
+      },
+    },
+  });
+  const bank = actor('bank', {
+    state: { charged: 0, due: 0, isOpen: version !== 'opens first' },
+    steps: {
+      open: (self) => (self.isOpen = true),
+      book: (self) => (self.charged = Math.max(self.charged, self.due)),
+    },
+    receive: {
+      charge(self) {
+        if (self.isOpen) self.due = Math.min(self.due + 1, version === 'is fixed' ? 1 : 2);
+        if (version !== 'books later') self.charged = self.due;
+      },
+    },
+  });
+  const counters = [1, 2, 3, 4, 5, 6].map((index) =>
+    actor(`c${index}`, { state: { n: 0 }, steps: { tick: (self) => (self.n = Math.min(self.n + 1, 5)) } }),
+  );
+  return (hasCounters: boolean) =>
+    system('bank', {
+      actors: [client, bank, ...(hasCounters ? counters : [])],
+      properties: [always('once', [bank], ({ charged }) => charged <= 1)],
+    });
+}
+
+test.each([
+  ['opens first', 'violated'],
+  ['books later', 'violated'],
+  ['is fixed', 'passed'],
+])('if the bank of a large design %s, the outcome is %s', async (version, outcome) => {
+  const { counterexample } = await check(createBank('has the bug')(/* hasCounters */ false));
+  expect(await replay(createBank(version)(/* hasCounters */ true), counterexample!)).toMatchObject({
+    outcome,
+    alsoChecked: expect.stringMatching(/^[\d,]+ states around it/),
+  });
+});
+
+test('a property that still reads a renamed field does not pass', async () => {
+  const createCounter = (field: string) => {
+    const { actor, always, system } = protocol<never>();
+    const counter = actor('counter', {
+      state: { [field]: 0 },
+      steps: { add: (self) => (self[field] = Math.min(self[field]! + 1, 2)) },
+    });
+    const properties = [always('small', [counter], (self) => !(self['count']! > 1))];
+    return system('counter', { actors: [counter], properties });
+  };
+  const { counterexample } = await check(createCounter('count'));
+  expect(await replay(createCounter('total'), counterexample!)).toMatchObject({
+    outcome: 'incomplete',
+    facts: expect.stringContaining('[unknown-field]'),
+  });
 });
 
 test('a livelock whose cycle now closes later does not pass', async () => {
@@ -80,14 +155,14 @@ test('a livelock whose cycle now closes later does not pass', async () => {
     });
   };
   const livelock = (await check(createClient(false))).counterexample!;
-  const replay = (remembers: boolean) =>
-    toReplayResult(replayRun(createClient(remembers), livelock), livelock.length);
-  expect([replay(false).outcome, replay(true).outcome]).toEqual(['violated', 'unmatched']);
+  for (const remembers of [false, true])
+    expect(await replay(createClient(remembers), livelock)).toMatchObject({ outcome: 'violated' });
 });
 
 test.each([
-  ['a guard before the choice', [], 'passed'],
-  ['a handler that takes only the harmless option', [1], 'unmatched'],
+  ['a guard before the choice', [], 'incomplete'],
+  ['a handler that takes only the harmless option', [1], 'passed'],
+  ['other options, of which one is harmful', [1, 3], 'violated'],
 ])('after a choice has given way to %s', async (_, amountsNow, outcome) => {
   function createTill(amounts: number[]) {
     const { actor, always, choose, system } = protocol<{ type: 'order' }>();
@@ -110,7 +185,7 @@ test.each([
     });
   }
   const { counterexample } = await check(createTill([1, 2]));
-  expect(toReplayResult(replayRun(createTill(amountsNow), counterexample!), 2)).toMatchObject({ outcome });
+  expect(await replay(createTill(amountsNow), counterexample!)).toMatchObject({ outcome });
 });
 
 test("an actor's own event may have a field named message", async () => {
@@ -129,5 +204,5 @@ test("an actor's own event may have a field named message", async () => {
     properties: [{ name: 'silent', kind: 'requirement', statement: 'silent', step: () => 'a broadcasts' }],
   } as System;
   const { counterexample } = await check(system);
-  expect(toReplayResult(replayRun(system, counterexample!), 1)).toMatchObject({ outcome: 'violated' });
+  expect(await replay(system, counterexample!)).toMatchObject({ outcome: 'violated' });
 });

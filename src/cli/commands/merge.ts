@@ -24,7 +24,7 @@ export async function runMerge(
   // The system is needed only to format values. A user's module may not exist on the machine that merges the
   // reports, so it is not loaded, and its values are printed as JSON.
   const isModule = report.configuration['module'] !== undefined;
-  const formatters = isModule ? {} : await rebuildReportedSystem(report, placeInFile(locations[0]!));
+  const formatters = isModule ? {} : (await rebuildReportedSystem(report, placeInFile(locations[0]!))).system;
   if (json) printJson(report);
   else print(formatReportLines(report, formatters, verbose));
   return EXIT_STATUS_BY_VERDICT[report.verdict];

@@ -1,6 +1,7 @@
 /** `synod replay`: takes the run of a saved report again. */
 import { z } from 'zod';
 import { isSameJson, Report, SimulationReport } from '../../../model-check/internal.ts';
+import { replayDesign } from '../../check/replay-design.ts';
 import {
   filterProgramActors,
   type Replay,
@@ -18,15 +19,17 @@ import {
 } from '../../report/replay.ts';
 import { print, printJson } from '../../report/terminal.ts';
 import { replayCounterexample } from '../../runs/confirm.ts';
-import { Differences, replayRun } from '../../runs/replay.ts';
+import { Differences } from '../../runs/replay.ts';
 import { parseSavedViolation, type ReplayableReport } from '../../runs/saved-report.ts';
 import { InputError, type PlaceFormatter, parseInput, previewValue } from '../../support/input-error.ts';
 import { describeInputPath, readJson } from '../../support/read-input.ts';
 import { type AnySystem, buildSystem, type Recipe } from '../../systems/registry.ts';
 import { placeInFile } from '../files.ts';
+import type { LoadedSystem } from '../load-system.ts';
 import { isModulePath, loadModuleFromReport, RecordedParameters, withModuleErrors } from '../module.ts';
 import { listProgramRoles, toFlagName } from '../options.ts';
 import { EXTERNAL_PROGRAM_ROLES, RunOptions } from '../run-options.ts';
+import { watchUserCode } from '../user-code.ts';
 
 const WithFormat = z.object({ format: z.string() });
 
@@ -118,8 +121,8 @@ async function replayReport(
     const trace = run.verbose ? await traceGivenServers(replay, run) : undefined;
     return { replay, subject: run.server ? 'servers' : 'programs', trace };
   }
-  const system = await rebuildReportedSystem(report, locate);
-  const { counterexample, configuration, properties = [] } = report;
+  const { system, source } = await rebuildReportedSystem(report, locate);
+  const { counterexample, configuration } = report;
   const { module } = configuration;
   if (typeof module !== 'string') {
     // Nobody has changed a built-in system, so a run that differs is a damaged report.
@@ -135,8 +138,8 @@ async function replayReport(
         replay: await (await importPrograms()).replayDesignPrograms(system, report, run, locate),
         subject: 'programs',
       };
-    const selected = properties.map(({ name }) => name);
-    return { replay: { ...replayRun(system, counterexample, selected), system }, subject: 'specification' };
+    const replay = await watchUserCode(run, () => replayDesign({ system, source }, report));
+    return { replay, subject: 'specification' };
   });
 }
 
@@ -185,14 +188,15 @@ async function openReport(
 export async function rebuildReportedSystem(
   report: ReportedSystem,
   locate: PlaceFormatter,
-): Promise<AnySystem> {
+): Promise<Pick<LoadedSystem, 'system' | 'source'>> {
   const { module, parameters } = report.configuration;
   if (module === undefined) {
     // A report has `system` and `mutant` at its top level, and all other options under `configuration`.
     const isTopLevel = (path: readonly PropertyKey[]) => path[0] === 'system' || path[0] === 'mutant';
-    return buildSystem(toRecipe(report), (path) =>
+    const { system } = buildSystem(toRecipe(report), (path) =>
       locate(isTopLevel(path) ? path : ['configuration', ...path]),
-    ).system;
+    );
+    return { system, source: 'built-in' };
   }
 
   if (typeof module !== 'string' || !isModulePath(module)) {

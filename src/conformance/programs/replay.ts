@@ -1,5 +1,5 @@
 import type { Counterexample } from '../../../model-check/internal.ts';
-import { type ReplayedRun, replayRun } from '../../runs/replay.ts';
+import { describeLivenessDoubt, type ReplayedRun, replayRun } from '../../runs/replay.ts';
 import type { OpaqueSystem } from './local-state.ts';
 import { blameProgram, findFirstFailure } from './repeat-run.ts';
 import type { ExternalRole } from './role.ts';
@@ -33,18 +33,17 @@ export function replayOnPrograms(
 ): Replay {
   const { counterexample } = saved;
   for (const role of roles) role.prepareForWalks();
-  const { offered, ...run } = replayRun(
-    system,
-    counterexample,
-    listReplayedProperties(saved),
-    /* hasPrograms */ true,
-  );
+  const { offered, ...run } = replayRun(system, counterexample, listReplayedProperties(saved));
   run.differences.doubt ??= findDoubt(counterexample, run.steps, offered);
+  const { eventually } = system.properties.find(({ name }) => name === counterexample.property) ?? {};
+  if (eventually) run.differences.doubt ??= describeLivenessDoubt(counterexample);
   if (run.replayed || counterexample.property !== WELL_BEHAVED_PROPERTY) return { ...run, system };
 
   for (const role of roles) role.startNewProcess();
   const failure = findFirstFailure(roles, run.steps);
-  return { ...run, system, replayed: failure && blameProgram(run.steps, failure.facts) };
+  return failure
+    ? { ...run, system, replayed: blameProgram(run.steps, failure.facts), alsoChecked: undefined }
+    : { ...run, system };
 }
 
 export const NOTHING_DELIVERED = 'none of its messages is sent any more';
@@ -86,9 +85,13 @@ export async function replayOnAny<T>(
   const results: Replay[] = [];
   for (const candidate of candidates) {
     const result = await replay(candidate);
-    if (result.replayed && countDifferences(result) === 0) return result;
+    if (result.replayed && !result.alsoChecked && countDifferences(result) === 0) return result;
     results.push(result);
   }
   results.sort((a, b) => countDifferences(a) - countDifferences(b));
-  return results.find(({ replayed }) => replayed) ?? results[0]!;
+  return (
+    results.find(({ replayed, alsoChecked }) => replayed && !alsoChecked) ??
+    results.find(({ replayed }) => replayed) ??
+    results[0]!
+  );
 }

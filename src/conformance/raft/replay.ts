@@ -49,11 +49,11 @@ function followRun(programs: ServerPrograms, saved: SavedViolation, locate: Plac
   const configuration = parseInput(RaftConfiguration, bounds, (path) => locate(['configuration', ...path]));
   const scenario = findScenario(configuration, !('campaigns' in bounds), counterexample.steps.length);
   if (scenario.isUnbounded)
-    return followSteps(counterexample, (signal, hooks) =>
+    return followSteps(counterexample, (walks, hooks, signal) =>
       walkServers(
         scenario,
         programs,
-        { walks: 1, episodes: true, properties: listReplayedProperties(saved), signal },
+        { walks, episodes: true, properties: listReplayedProperties(saved), ...(signal && { signal }) },
         hooks,
         recovery,
       ),

@@ -3,6 +3,7 @@ import type {
   Counterexample,
   CounterexampleStep,
   Envelope,
+  RandomStream,
   SteeredRun,
 } from '../../../model-check/internal.ts';
 import { Counterparts } from '../../runs/counterparts.ts';
@@ -15,14 +16,20 @@ import type { SteeringHooks } from './walks.ts';
 
 type Run = SteeredRun<unknown, Envelope, unknown>;
 
+/** The walks that branch off from a run which no longer has a violation. */
+const WALKS_AROUND_RUN = 100;
+/** The most steps that such a walk takes after the saved ones. */
+const MAX_FURTHER_STEPS = 30;
+
 /**
- * After the faults of a stall, the kind's own schedule takes over again.
+ * Takes the saved run and, if the run passes, walks that branch off from it. After the faults of a stall, the kind's own
+ * schedule takes over again.
  *
- * @param walk takes the walks of the kind with the given hooks
+ * @param walk takes a number of walks of the kind with the given hooks
  */
 export async function followSteps(
   counterexample: Counterexample,
-  walk: (signal: AbortSignal, hooks: SteeringHooks) => Promise<SampleResult>,
+  walk: (count: number, hooks: SteeringHooks, signal?: AbortSignal) => Promise<SampleResult>,
 ): Promise<Replay & SampleResult> {
   let followed = { steps: [] as CounterexampleStep[], differences: new Differences() };
   const steer = async (run: Run) => {
@@ -33,16 +40,51 @@ export async function followSteps(
   // The abort keeps the run from being shortened.
   const finished = new AbortController();
   const onWalk = () => finished.abort();
-  const result = await walk(finished.signal, {
-    steer,
-    onWalk,
-    skipsEnding: !counterexample.recovery,
-  });
+  const skipsEnding = !counterexample.recovery;
+  const result = await walk(1, { steer, onWalk, skipsEnding }, finished.signal);
   const replayed = result.report.counterexample;
-  return { ...result, ...followed, steps: replayed?.steps ?? followed.steps, replayed };
+  if (replayed) return { ...result, ...followed, steps: replayed.steps, replayed };
+
+  const around = await walk(WALKS_AROUND_RUN, {
+    steer: (run, random) => branchOff(run, random, counterexample),
+    skipsEnding,
+  });
+  const alsoChecked = `${WALKS_AROUND_RUN} walks that branch off from it`;
+  return { ...result, ...followed, replayed: around.report.counterexample, alsoChecked };
 }
 
-async function takeFaults(run: Run, counterexample: Counterexample): Promise<Differences> {
+/**
+ * A change may have put a new step between two saved ones, or after the last. Each walk therefore draws some kinds of
+ * events and messages, and takes a step of these kinds wherever it gets the chance.
+ */
+async function branchOff(run: Run, random: RandomStream, counterexample: Counterexample): Promise<boolean> {
+  const rate = random.nextFraction();
+  const isDrawnByKind = new Map<string, boolean>();
+  const isDrawn = ({ type, name }: { type?: unknown; name?: unknown }): boolean =>
+    isDrawnByKind.getOrInsertComputed(`${type} ${name}`, () => random.nextChance(1 / 3));
+  const takeDrawnStep = async (actor: string, firstSend: number): Promise<void> => {
+    const events = run.listOwnEvents(actor).filter((event) => isDrawn(Object(event)));
+    const sends = run.sends
+      .slice(firstSend)
+      .filter((send) => run.undelivered.has(send) && isDrawn(Object(send.message)));
+    const index = random.nextIntBelow(events.length + sends.length || 1);
+    if (index < events.length) await run.take(actor, events[index]);
+    else if (sends.length > 0) await run.deliver(sends[index - events.length]!);
+  };
+  await takeFaults(run, counterexample, async (actor, firstSend) => {
+    while (!run.isOver && random.nextChance(rate * 0.9)) await takeDrawnStep(actor, firstSend);
+  });
+  for (let count = 0; count < MAX_FURTHER_STEPS && !run.isOver; count++)
+    await takeDrawnStep(random.pick(run.actors)!.name, 0);
+  return true;
+}
+
+/** @param afterStep may take further steps, whose messages count as those of the saved step */
+async function takeFaults(
+  run: Run,
+  counterexample: Counterexample,
+  afterStep?: (actor: string, firstSend: number) => Promise<void>,
+): Promise<Differences> {
   const { steps, recovery } = counterexample;
   const differences = new Differences();
   const counterparts = new Counterparts();
@@ -68,6 +110,7 @@ async function takeFaults(run: Run, counterexample: Counterexample): Promise<Dif
     if (run.isOver) return differences;
     const firstSend = run.sends.length;
     if (!(await take(step))) differences.skipped += 1;
+    else await afterStep?.(step.actor, firstSend);
     counterparts.addStep(
       step,
       run.sends.slice(firstSend).map(({ message }) => message),

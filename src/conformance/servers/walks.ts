@@ -49,7 +49,7 @@ export interface WalkedPrograms
 
 export interface SteeringHooks extends SamplingHooks {
   /** Replaces the faults of the walks, which are then not rearranged either. */
-  readonly steer?: (run: SteeredRun<unknown, Envelope, unknown>) => Promise<boolean>;
+  readonly steer?: (run: SteeredRun<unknown, Envelope, unknown>, random: RandomStream) => Promise<boolean>;
   /** Whether the walks end with their faults. */
   readonly skipsEnding?: boolean;
   /** The earlier walks of this cluster. The walks continue after those, and are added to them. */
