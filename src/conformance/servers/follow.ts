@@ -18,7 +18,7 @@ type Run = SteeredRun<unknown, Envelope, unknown>;
 
 /** The walks that branch off from a run which no longer has a violation. */
 const WALKS_AROUND_RUN = 100;
-/** The most steps that such a walk takes after the saved ones. */
+/** The most deliveries that such a walk adds in one place. */
 const MAX_FURTHER_STEPS = 30;
 
 /**
@@ -32,8 +32,11 @@ export async function followSteps(
   walk: (count: number, hooks: SteeringHooks, signal?: AbortSignal) => Promise<SampleResult>,
 ): Promise<Replay & SampleResult> {
   let followed = { steps: [] as CounterexampleStep[], differences: new Differences() };
+  const eventKinds = new Set<string>();
   const steer = async (run: Run) => {
-    const differences = await takeFaults(run, counterexample);
+    const differences = await takeFaults(run, counterexample, (actor) => {
+      for (const event of run.listOwnEvents(actor)) eventKinds.add(toKind(event));
+    });
     followed = { steps: run.describeSteps(run.length), differences };
     return true;
   };
@@ -46,7 +49,7 @@ export async function followSteps(
   if (replayed) return { ...result, ...followed, steps: replayed.steps, replayed };
 
   const around = await walk(WALKS_AROUND_RUN, {
-    steer: (run, random) => branchOff(run, random, counterexample),
+    steer: (run, random) => branchOff(run, random, counterexample, [...eventKinds]),
     skipsEnding,
   });
   const alsoChecked = `${WALKS_AROUND_RUN} walks that branch off from it`;
@@ -54,36 +57,45 @@ export async function followSteps(
 }
 
 /**
- * A change may have put a new step between two saved ones, or after the last. Each walk therefore draws some kinds of
- * events and messages, and takes a step of these kinds wherever it gets the chance.
+ * A change may have put a new step between two saved ones, or after the last. Each walk therefore draws one kind of event,
+ * such as a timer, which it takes after the saved steps. It may also deliver the messages of new types at once.
  */
-async function branchOff(run: Run, random: RandomStream, counterexample: Counterexample): Promise<boolean> {
-  const rate = random.nextFraction();
-  const isDrawnByKind = new Map<string, boolean>();
-  const isDrawn = ({ type, name }: { type?: unknown; name?: unknown }): boolean =>
-    isDrawnByKind.getOrInsertComputed(`${type} ${name}`, () => random.nextChance(1 / 3));
-  const takeDrawnStep = async (actor: string, firstSend: number): Promise<void> => {
-    const events = run.listOwnEvents(actor).filter((event) => isDrawn(Object(event)));
-    const sends = run.sends
-      .slice(firstSend)
-      .filter((send) => run.undelivered.has(send) && isDrawn(Object(send.message)));
-    const index = random.nextIntBelow(events.length + sends.length || 1);
-    if (index < events.length) await run.take(actor, events[index]);
-    else if (sends.length > 0) await run.deliver(sends[index - events.length]!);
+async function branchOff(
+  run: Run,
+  random: RandomStream,
+  counterexample: Counterexample,
+  eventKinds: readonly string[],
+): Promise<boolean> {
+  const kind = random.pick(eventKinds);
+  const rate = random.nextChance(1 / 2) ? 1 : random.nextFraction();
+  const savedTypes = new Set(counterexample.steps.flatMap(({ sent }) => sent.map(toKind)));
+  const deliversNewTypes = random.nextChance(1 / 2);
+  const takeDrawnEvent = async (actor: string): Promise<void> => {
+    const event = random.pick(run.listOwnEvents(actor).filter((each) => toKind(each) === kind));
+    if (event && random.nextChance(rate)) await run.take(actor, event);
   };
   await takeFaults(run, counterexample, async (actor, firstSend) => {
-    while (!run.isOver && random.nextChance(rate * 0.9)) await takeDrawnStep(actor, firstSend);
+    await takeDrawnEvent(actor);
+    if (!deliversNewTypes) return;
+    for (let index = firstSend; index < Math.min(run.sends.length, firstSend + MAX_FURTHER_STEPS); index++)
+      if (!savedTypes.has(toKind(run.sends[index]!.message))) await run.deliver(run.sends[index]!);
   });
-  for (let count = 0; count < MAX_FURTHER_STEPS && !run.isOver; count++)
-    await takeDrawnStep(random.pick(run.actors)!.name, 0);
+  for (let count = 0; count < MAX_FURTHER_STEPS && !run.isOver; count++) {
+    const send = random.pick([...run.undelivered]);
+    if (send) await run.deliver(send);
+    await takeDrawnEvent(send?.to ?? random.pick(run.actors)!.name);
+  }
   return true;
 }
+
+const toKind = (eventOrMessage: unknown): string =>
+  `${Object(eventOrMessage).type} ${Object(eventOrMessage).name}`;
 
 /** @param afterStep may take further steps, whose messages count as those of the saved step */
 async function takeFaults(
   run: Run,
   counterexample: Counterexample,
-  afterStep?: (actor: string, firstSend: number) => Promise<void>,
+  afterStep?: (actor: string, firstSend: number) => void | Promise<void>,
 ): Promise<Differences> {
   const { steps, recovery } = counterexample;
   const differences = new Differences();

@@ -19,6 +19,8 @@ test.each([
   ['the same server', BUGGY, 1, 'violated'],
   ['the same bug with a new field in each message', rewritten('new-field', BUGGY), 1, 'violated'],
   ['the same bug with further messages', rewritten('two-copies', BUGGY), 1, 'violated'],
+  ['the same bug with a new step before each message', rewritten('batched', BUGGY), 1, 'violated'],
+  ['the fixed server with that step', rewritten('batched', FIXED), 3, 'unmatched'],
   ['the fixed server', FIXED, 0, 'passed'],
   ['the fixed server with a new field', rewritten('new-field', FIXED), 0, 'passed'],
   [
