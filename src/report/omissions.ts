@@ -30,14 +30,6 @@ export function formatOmissions(report: AnyReport, selected: readonly string[]):
     : lines;
 }
 
-/** An assertion that passes prints no report, so it names only the skipped properties that the test has selected. */
-export function formatSelectedOmissions(report: AnyReport, selected: readonly string[] = []): string[] {
-  const properties: readonly Property[] = report.properties;
-  return formatByReason(
-    properties.filter(({ name, notApplicable }) => notApplicable && selected.includes(name)),
-  );
-}
-
 function formatByReason(omitted: readonly Property[]): string[] {
   return [...Map.groupBy(omitted, ({ notApplicable }) => notApplicable)].map(
     ([reason, group]) => `not checked: ${formatList(group.map(({ name }) => name))} (${reason})`,
