@@ -64,8 +64,8 @@ export function parseJson(text: string, place: string, isSecret = false): unknow
  */
 export function parseJsonWithExactIntegers(text: string, place: string): unknown {
   const value = parseJson(text, place);
-  // Integers of up to 15 digits are always safe, so most texts do not need the slower parser.
-  return /\d{16}/.test(text) ? parse(text, undefined, { parseNumber: parseNumberWithoutRounding }) : value;
+  // Integers of up to 15 digits are always safe, so most texts do not need the slower reviver.
+  return /\d{16}/.test(text) ? JSON.parse(text, keepUnsafeInteger) : value;
 }
 
 /** Parses JSON, or returns undefined if the text is invalid. */
@@ -77,8 +77,11 @@ export function tryParseJson(text: string): unknown {
   }
 }
 
-const parseNumberWithoutRounding = (text: string) =>
-  /^-?\d+$/.test(text) && !Number.isSafeInteger(Number(text)) ? text : Number(text);
+const keepUnsafeInteger = (
+  _key: string,
+  value: unknown,
+  { source = '' }: { source?: string } = {},
+): unknown => (/^-?\d+$/.test(source) && !Number.isSafeInteger(value) ? source : value);
 
 /**
  * Returns whether an object in a JSON text has a duplicate key. Parsing keeps only one member for each key,
