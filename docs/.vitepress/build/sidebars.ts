@@ -23,9 +23,14 @@ const lessons = (...names: string[]): string[] => inDocs(...names.map((name) => 
 const start: Section = {
   Start: [
     'README.md',
-    ...inDocs('install', 'first-acceptor', 'reading-a-report', 'what-a-pass-misses', 'implementations'),
-    'CHANGELOG.md',
-    'docs/errata.md',
+    ...inDocs(
+      'install',
+      'first-acceptor',
+      'reading-a-report',
+      'warnings',
+      'what-a-pass-misses',
+      'implementations',
+    ),
   ],
 };
 
@@ -42,24 +47,16 @@ const learn: Section = {
 };
 
 const check: Section = {
-  'Check in the browser': inDocs('check'),
-  'Check your code': inDocs('is-my-code-paxos', 'your-own-service'),
-  'Check Paxos code': inDocs(
-    'your-own-implementation',
-    'port-protocol',
-    'port-check',
-    'whole-servers',
-    'multi-paxos-server',
-  ),
-  'Check Raft code': inDocs('first-raft-server', 'your-own-raft'),
+  'Check your code': inDocs('is-my-code-paxos', 'your-own-service', 'whole-servers', 'check'),
+  'Check Paxos code': inDocs('your-own-implementation', 'port-protocol', 'port-check', 'multi-paxos-server'),
+  'Check Raft code': inDocs('first-raft-server', 'your-own-raft', 'mit-lab'),
   'Check a design': [
-    ...inDocs('first-bug', 'your-own-system', 'liveness', 'warnings', 'low-level-systems'),
+    ...inDocs('first-bug', 'your-own-system', 'liveness', 'low-level-systems'),
     'examples/protocols/README.md',
     'examples/protocols/since-2001/README.md',
   ],
   'Check logs and histories': inDocs('traces', 'histories'),
-  'Test and automate': inDocs('vectors', 'in-your-ci'),
-  'Special cases': inDocs('long-runs', 'mit-lab'),
+  'Test and automate': inDocs('vectors', 'in-your-ci', 'long-runs'),
 };
 
 const store: Section = {
@@ -67,8 +64,9 @@ const store: Section = {
 };
 
 const reference: Section = {
-  Reference: [...inDocs('cli', 'api', 'glossary'), API_INDEX, 'docs/gallery.md'],
-  'Known mistakes, as tables': [
+  Reference: [...inDocs('cli', 'api', 'glossary'), API_INDEX, 'CHANGELOG.md', 'docs/errata.md'],
+  'Known mistakes': [
+    'docs/gallery.md',
     'spec/mutants/README.md',
     'spec/multi-paxos/mutants/README.md',
     'spec/raft/mutants/README.md',

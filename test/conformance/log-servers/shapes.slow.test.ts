@@ -1,4 +1,4 @@
-/** The table of shapes and classic mistakes behind the figures of docs/multi-paxos-server.md. */
+/** The table of shapes and classic mistakes behind the figures of docs/verified.md. */
 
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -104,8 +104,8 @@ test.each(
   expect(await findViolation(shaped(cell), size, 0)).toMatch(/agreement|stability/);
 });
 
-test('the guide has the size of the table', () => {
-  const guide = readFileSync(join(root, 'docs/multi-paxos-server.md'), 'utf8');
+test('the manual has the size of the table', () => {
+  const guide = readFileSync(join(root, 'docs/verified.md'), 'utf8');
   expect(guide).toContain(`${CELLS.length} harmful mistakes in ${SHAPES.length} shapes`);
 });
 
