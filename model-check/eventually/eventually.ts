@@ -106,7 +106,8 @@ export function eventually<S, M extends Envelope, E>(
     wrapped.gateway.repeatCalls();
     const { lasso, stopped: _stopped, triviality: _triviality, ...result } = value;
     if (!lasso) return result;
-    return { ...result, counterexample: { ...lasso, steps: lasso.steps.flat(), cycle: lasso.cycle.flat() } };
+    const { diagnosis: _, steps, cycle, ...run } = lasso;
+    return { ...result, counterexample: { ...run, steps: steps.flat(), cycle: cycle.flat() } };
   }
 }
 
@@ -115,7 +116,10 @@ export class LivenessSearch<S, M extends Envelope, E> {
   private readonly system: System<S, M, E>;
   private readonly maxStates: number;
   private readonly graph: StepGraph<S, M, E>;
-  private readonly toLasso: (violation: MoveLasso<S, M, E>) => Lasso<S, M, E> | undefined;
+  private readonly toLasso: (
+    violated: Liveness<S, M, E>,
+    violation: MoveLasso<S, M, E>,
+  ) => Lasso<S, M, E> | undefined;
   private readonly fairness: Fairness<S, M, E>;
   private readonly isTerminal: (state: ArrayLike<number>) => boolean;
   /** The graphs that have been started, keyed by their limit on owed deliveries. */
@@ -144,10 +148,10 @@ export class LivenessSearch<S, M extends Envelope, E> {
     const substitute = createSubstitute?.(graph);
     this.graph = substitute ?? graph;
     this.fairness = new Fairness(this.graph, claim);
-    this.toLasso = (violation) =>
+    this.toLasso = (violated, violation) =>
       substitute
-        ? buildLasso(graph, new Fairness(graph, claim), substitute.translate(violation))
-        : buildLasso(graph, this.fairness, violation);
+        ? buildLasso(graph, new Fairness(graph, claim), violated, substitute.translate(violation))
+        : buildLasso(graph, this.fairness, violated, violation);
     this.isTerminal = isSatisfiedOnce(claim) ? this.graph.createStateTest(claim) : () => false;
   }
 
@@ -176,7 +180,7 @@ export class LivenessSearch<S, M extends Envelope, E> {
 
       const violations = new ViolationSearch(graph, runs, claim);
       const violation = violations.findLasso();
-      const lasso = violation && this.toLasso(violation);
+      const lasso = violation && this.toLasso(claim, violation);
       if (lasso) return { verdict: 'violated', lasso, ...summarize() };
       if (violation) continue;
       if (violations.isCutShort()) return stop({ kind: 'liveness-beyond-constraint' });

@@ -1,16 +1,23 @@
 /** Turns a path and a cycle of a `RunGraph` into a counterexample that shows every step which fairness needs. */
 
 import { type GlobalState, Graph, type Move } from '../graph/graph.ts';
-import type { Envelope, LocalStep } from '../system/system.ts';
+import type { Envelope, Liveness, LocalStep } from '../system/system.ts';
 import type { Fairness, Route } from './fairness.ts';
 import type { MoveLasso } from './step-graph.ts';
-import { type EnabledStep, findUntakenSteps, type UntakenSteps } from './untaken-steps.ts';
+import {
+  type Diagnosis,
+  type EnabledStep,
+  findIneffectiveSteps,
+  findUntakenSteps,
+  type UntakenSteps,
+} from './untaken-steps.ts';
 
 /** A `FairRun` in which local steps that are taken together, as in an action, are still grouped. */
 export interface Lasso<S, M, E> extends UntakenSteps<S, M, E> {
   readonly initial: Readonly<Record<string, S>>;
   readonly steps: readonly (readonly LocalStep<S, M, E>[])[];
   readonly cycle: readonly (readonly LocalStep<S, M, E>[])[];
+  readonly diagnosis: Diagnosis;
 }
 
 /**
@@ -22,6 +29,7 @@ export interface Lasso<S, M, E> extends UntakenSteps<S, M, E> {
 export function buildLasso<S, M extends Envelope, E>(
   graph: Graph<S, M, E>,
   fairness: Fairness<S, M, E>,
+  claim: Liveness<S, M, E>,
   { initial, path, cycle }: MoveLasso<S, M, E>,
 ): Lasso<S, M, E> | undefined {
   const cycleStates = [path.at(-1)?.next ?? initial, ...cycle.map(({ next }) => next)];
@@ -63,6 +71,11 @@ export function buildLasso<S, M extends Envelope, E>(
   )
     return undefined;
 
+  const enabledSteps = listEnabledSteps(graph, cycleStates);
+  const readers = claim.facts.map((fact) => graph.createFactReader(fact, (value) => value));
+  const explanations = cycleStates
+    .map((state) => readers.map((read) => read(state)))
+    .map((values) => (claim.holds(...values) ? undefined : claim.explain?.(...values)));
   const initialLocals = graph.localsOf(initial);
   return {
     initial: Object.fromEntries(
@@ -70,11 +83,11 @@ export function buildLasso<S, M extends Envelope, E>(
     ),
     steps,
     cycle: cycleSteps,
-    ...findUntakenSteps(
-      [...steps, ...cycleSteps].flat(),
-      cycleSteps.flat().length,
-      listEnabledSteps(graph, cycleStates),
-    ),
+    ...findUntakenSteps([...steps, ...cycleSteps].flat(), cycleSteps.flat().length, enabledSteps),
+    diagnosis: {
+      explanation: explanations.find(Boolean),
+      ineffective: findIneffectiveSteps(claim, enabledSteps),
+    },
   };
 }
 

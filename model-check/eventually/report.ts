@@ -184,10 +184,15 @@ function toDecision<S, M extends Envelope, E>(
 function describeLasso<S, M extends Envelope, E>(
   system: System<S, M, E>,
   { name, statement, eventually }: Property<S, M, E>,
-  { initial, steps, cycle, ...untakenSteps }: Lasso<S, M, E>,
+  { initial, steps, cycle, diagnosis, ...untakenSteps }: Lasso<S, M, E>,
 ): Counterexample {
   const run = [...steps, ...cycle];
   const repeated = cycle.length;
+  const actors = Object.fromEntries(Object.entries(initial).map(([actor, state]) => [actor, { state }]));
+  const described = run.map((localSteps, index) => {
+    for (const { actor, after } of localSteps) actors[actor] = after;
+    return describeStep(system, { steps: localSteps, next: { actors } }, index + 1);
+  });
   return {
     property: name,
     statement,
@@ -195,8 +200,8 @@ function describeLasso<S, M extends Envelope, E>(
     repeated,
     // The initial state is reported only if the system declares several.
     ...(system.initials && { initial: toReported(initial) as Counterexample['initial'] }),
-    steps: run.map((localSteps, index) => describeStep(system, { steps: localSteps }, index + 1)),
+    steps: described,
     // `facts` is the published name for the description of the violation.
-    facts: describeLivenessViolation(eventually ?? {}, repeated, untakenSteps, system.describe),
+    facts: describeLivenessViolation(eventually ?? {}, repeated, untakenSteps, diagnosis, system.describe),
   };
 }

@@ -3,8 +3,15 @@
  */
 
 import { canonical } from '../json/canonical.ts';
-import { actionEventOf, describeStepByDefault, isFault } from '../report/describe-step.ts';
-import type { Liveness, LocalStep } from '../system/system.ts';
+import {
+  actionEventOf,
+  describeStepByDefault,
+  formatExplanation,
+  formatList,
+  formatNamedSteps,
+  isFault,
+} from '../report/describe-step.ts';
+import type { Liveness, LocalStep, NamedStep } from '../system/system.ts';
 
 /** The steps that are enabled in the cycle of a fair run, or in its last state, and are not taken there. */
 export interface UntakenSteps<S, M, E> {
@@ -18,6 +25,24 @@ export interface UntakenSteps<S, M, E> {
 export interface EnabledStep<S, M, E> {
   readonly step: LocalStep<S, M, E>;
   readonly changes: boolean;
+}
+
+/** What a liveness property itself tells about the end of a run that violates it. */
+export interface Diagnosis {
+  /** The text that the goal has returned. */
+  readonly explanation: string | undefined;
+  /** The fair steps that are enabled nowhere in the cycle, because they would change nothing. */
+  readonly ineffective: readonly NamedStep[];
+}
+
+export function findIneffectiveSteps<S, M, E>(
+  { expectedSteps = [] }: Liveness<S, M, E>,
+  enabledSteps: readonly EnabledStep<S, M, E>[],
+): NamedStep[] {
+  const ownerOf = (step: LocalStep<S, M, E>) => actionEventOf(step)?.actors[0] ?? step.actor;
+  return expectedSteps.filter(
+    ({ actor, rule }) => !enabledSteps.some(({ step }) => step.rule === rule && ownerOf(step) === actor),
+  );
 }
 
 /** A description lists at most this many postponed steps, and at most this many idle steps. */
@@ -74,6 +99,7 @@ export function describeLivenessViolation<S, M, E>(
   { whenever, recurrence }: Pick<Liveness<S, M, E>, 'whenever' | 'recurrence'>,
   cycleLength: number,
   { postponed, idle }: UntakenSteps<S, M, E>,
+  { explanation, ineffective }: Diagnosis,
   describe: (step: LocalStep<S, M, E>) => string = describeStepByDefault,
 ): string {
   const stepsRepeat = cycleLength === 1 ? 'step repeats' : `${cycleLength} steps repeat`;
@@ -81,16 +107,15 @@ export function describeLivenessViolation<S, M, E>(
     cycleLength === 0
       ? 'the run may end here, because fairness requires no further step'
       : `the last ${stepsRepeat} forever`;
-  const formatList = (heading: string, steps: readonly LocalStep<S, M, E>[]) => {
-    const texts = [...new Set(steps.map(describe))].sort();
-    const overflow = texts.length > MAX_LISTED_STEPS ? [`${texts.length - MAX_LISTED_STEPS} more`] : [];
-    return texts.length === 0
-      ? ''
-      : `. ${heading}: ${[...texts.slice(0, MAX_LISTED_STEPS), ...overflow].join('; ')}`;
-  };
-  const postponedList = formatList('Fairness does not force these steps', postponed);
+  const formatSteps = (heading: string, steps: readonly LocalStep<S, M, E>[]) =>
+    formatList(heading, [...new Set(steps.map(describe))].sort(), MAX_LISTED_STEPS);
   const failure = recurrence
     ? RECURRENCE_FAILURES[recurrence]
     : `the goal has not been reached${whenever ? ' since the condition became true' : ''}`;
-  return `${failure}, and ${ending}${postponedList}${formatList('Enabled but without effect', idle)}`;
+  return [
+    `${failure}${formatExplanation(explanation)}, and ${ending}`,
+    formatNamedSteps('Fair steps without effect', ineffective),
+    formatSteps('Fairness does not force these steps', postponed),
+    formatSteps('Enabled but without effect', idle),
+  ].join('');
 }

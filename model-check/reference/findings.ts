@@ -5,6 +5,7 @@ import {
   canonicalText,
   deepCopy,
   evaluateFact,
+  explainUnvalidated,
   isOfKindUnvalidated,
   isWithinConstraints,
   type ReferenceState,
@@ -69,7 +70,12 @@ export function findDeadlock<S, M extends Envelope, E>(
     ({ steps, next }) => !steps.some(isFault) && textOf(next) !== textOf(state),
   );
   const states = system.actors.map(({ name }) => [name, state.actors[name]?.state]);
-  return canMove ? undefined : describeDeadlock(Object.fromEntries(states));
+  if (canMove) return undefined;
+  return describeDeadlock(
+    Object.fromEntries(states),
+    explainUnvalidated(finalStates, state),
+    finalStates.expectedSteps,
+  );
 }
 
 /** Returns a description of the violation if the step between two states violates a property's `globalStep`. */

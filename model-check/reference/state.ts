@@ -4,6 +4,7 @@ import { getOwn } from '../json/get-own.ts';
 import {
   type Clause,
   CRASHES,
+  type Destination,
   type Envelope,
   type Fact,
   type Local,
@@ -90,6 +91,13 @@ export function violationUnvalidated<S, M>(
 /** Returns whether a global state satisfies a predicate, which is a condition on facts. */
 export function isOfKindUnvalidated<S, M>(predicate: Predicate<S, M>, state: ReferenceState<S, M>): boolean {
   return predicate.holds(...predicate.facts.map((fact) => evaluateFact(fact, state)));
+}
+
+export function explainUnvalidated<S, M>(
+  destination: Destination<S, M>,
+  state: ReferenceState<S, M>,
+): string | undefined {
+  return destination.explain?.(...destination.facts.map((fact) => evaluateFact(fact, state)));
 }
 
 export function isWithinConstraints<S, M extends Envelope, E>(

@@ -3,7 +3,7 @@ import { canonical, isPlainObject } from '../json/canonical.ts';
 import { isSameJson } from '../json/equality.ts';
 import { getOwn } from '../json/get-own.ts';
 import { toTaggedJson } from '../json/tags.ts';
-import type { ActionEvent, Break, Envelope, LocalStep, System } from '../system/system.ts';
+import type { ActionEvent, Break, Envelope, LocalStep, NamedStep, System } from '../system/system.ts';
 import type { CounterexampleStep } from './report.ts';
 
 /** The description of the violation in a counterexample to an `alwaysReachable` property. */
@@ -12,13 +12,19 @@ export const OUT_OF_REACH = 'from here, no run reaches the goal any more';
 /** Returns a state, a message or an event as the JSON that a report has. */
 export const toReported = (value: unknown) => toTaggedJson(value) as CounterexampleStep['event'];
 
+interface DescribedStep<S, M, E> {
+  readonly steps: readonly LocalStep<S, M, E>[];
+  /** The state after the step. An action also depends on the actors that it only reads. */
+  readonly next?: { readonly actors: Readonly<Record<string, { readonly state: S }>> };
+}
+
 /**
  * Describes the step at position `stepNumber` of a run. `steps` has several local steps if several actors
  * take the step together.
  */
 export function describeStep<S, M extends Envelope, E>(
   system: System<S, M, E>,
-  { steps }: { readonly steps: readonly LocalStep<S, M, E>[] },
+  { steps, next }: DescribedStep<S, M, E>,
   stepNumber: number,
 ): CounterexampleStep {
   const { describe = describeStepByDefault } = system;
@@ -37,8 +43,25 @@ export function describeStep<S, M extends Envelope, E>(
     ...(resent.length > 0 && { resent: resent.map(toReported) }),
     changed: steps.flatMap((step) => changedFields(step)),
     // The actors of one action often have the same description.
-    text: [...new Set(steps.map((step) => describe(step)))].join('; '),
+    text:
+      [...new Set(steps.map((step) => describe(step)))].join('; ') +
+      (next ? describeWay(system, { steps, next }) : ''),
   };
+}
+
+function describeWay<S, M extends Envelope, E>(
+  { actions }: System<S, M, E>,
+  { steps, next }: Required<DescribedStep<S, M, E>>,
+): string {
+  const event = actionEventOf(steps[0]!);
+  const action =
+    event && actions?.find(({ name, of }) => name === event.name && isSameJson(of, event.actors));
+  if (!event || !action?.describeWay) return '';
+  const states = action.of.map((name) => next.actors[name]!.state);
+  const before = action.of.map(
+    (name) => (steps.find(({ actor }) => actor === name)?.before ?? next.actors[name]!).state,
+  );
+  return action.describeWay(before, { states, send: event.send ?? [] });
 }
 
 /**
@@ -99,10 +122,33 @@ export function isFault({
   return type === 'crash' || (type === 'break' && rule === 'break' && lost !== undefined);
 }
 
+/** Returns a sentence to append to a description, which lists the first few texts. It is empty if there are none. */
+export function formatList(heading: string, texts: readonly string[], maxCount: number): string {
+  const overflow = texts.length > maxCount ? [`${texts.length - maxCount} more`] : [];
+  return texts.length === 0 ? '' : `. ${heading}: ${[...texts.slice(0, maxCount), ...overflow].join('; ')}`;
+}
+
+const MAX_LISTED_RULES = 12;
+
+/** Lists steps as a counterexample names them, with the actors of one rule together, as in `alice, bob: acquire`. */
+export function formatNamedSteps(heading: string, steps: readonly NamedStep[] = []): string {
+  const texts = [...Map.groupBy(steps, ({ rule }) => rule)].map(
+    ([rule, group]) => `${[...new Set(group.map(({ actor }) => actor))].join(', ')}: ${rule}`,
+  );
+  return formatList(heading, texts, MAX_LISTED_RULES);
+}
+
+export const formatExplanation = (explanation: string | undefined): string =>
+  explanation ? ` (${explanation})` : '';
+
 /** Describes a deadlock, given the state of each actor, keyed by name. */
-export function describeDeadlock(states: Readonly<Record<string, unknown>>): string {
+export function describeDeadlock(
+  states: Readonly<Record<string, unknown>>,
+  explanation: string | undefined,
+  expectedSteps: readonly NamedStep[] | undefined,
+): string {
   const shown = Object.entries(states).map(([name, state]) => `${name} is ${canonical(state)}`);
-  return `deadlock: no step changes the state, and it is not a final state: ${shown.join(', ')}`;
+  return `deadlock: no step changes the state, and it is not a final state${formatExplanation(explanation)}: ${shown.join(', ')}${formatNamedSteps('Steps without effect', expectedSteps)}`;
 }
 
 /** Returns the messages that a step adds to the unordered network. */

@@ -347,6 +347,8 @@ export const Report = z.strictObject({
       reached: z.boolean(),
       /** The length of the shortest run that reaches the goal. */
       length: count.optional(),
+      /** A shortest run that reaches the goal. Present for the goals that the option `goals` selects. */
+      run: Counterexample.pick({ initial: true, isShortest: true, steps: true }).optional(),
       /**
        * The reason why this configuration is too small to reach the goal. Absent if the goal must be reached.
        */

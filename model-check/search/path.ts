@@ -9,7 +9,7 @@ import {
   toReported,
 } from '../report/describe-step.ts';
 import type { Counterexample, CounterexampleStep } from '../report/report.ts';
-import type { Envelope } from '../system/system.ts';
+import type { Destination, Envelope } from '../system/system.ts';
 import type { SystemTables } from './system-tables.ts';
 
 /** The transition ids of one step. There are several only if several actors take the step together. */
@@ -47,7 +47,7 @@ export function describePath<S, M extends Envelope, E>(
   path: Path,
 ): Counterexample {
   const { system, tabulation } = tables;
-  const steps = path.steps.map(({ taken }, index) => describeTakenStep(tables, taken, index + 1));
+  const steps = path.steps.map((step, index) => describeTakenStep(tables, step, index + 1));
   const lastStep = path.steps[path.steps.length - 1];
   const finalState = lastStep ? tables.successor(lastStep.from, lastStep.taken) : path.initial;
   const statesIn = (locals: Int32Array) =>
@@ -62,8 +62,14 @@ export function describePath<S, M extends Envelope, E>(
   const stateViolation = definition.clauses
     ?.map((clause) => tables.checker.describeViolation(clause, finalState))
     .find((sentence) => sentence !== undefined);
-  const globalViolation = definition.finalStates
-    ? describeDeadlock(statesIn(finalState))
+  const { finalStates } = definition;
+  const explain = (goal: Destination<S, M>) =>
+    tables.checker.describeViolation(
+      { facts: goal.facts, check: (...values) => goal.explain?.(...values) },
+      finalState,
+    );
+  const globalViolation = finalStates
+    ? describeDeadlock(statesIn(finalState), explain(finalStates), finalStates.expectedSteps)
     : lastStep && tables.globalChecks.describeStepViolation(property, lastStep.from, lastStep.taken);
 
   return {
@@ -80,12 +86,18 @@ export function describePath<S, M extends Envelope, E>(
 
 export function describeTakenStep<S, M extends Envelope, E>(
   tables: SystemTables<S, M, E>,
-  taken: TakenStep,
+  { from, taken }: Path['steps'][number],
   stepNumber: number,
 ): CounterexampleStep {
   const { system, tabulation } = tables;
   const steps = taken.map((id) => tabulation.transitionOf(id).step);
-  const description = describeStep(system, { steps }, stepNumber);
+  const after = tables.successor(from, taken);
+  const locals = system.actors.map(({ name }, actor) => [name, tabulation.localOf(actor, after[actor]!)]);
+  const description = describeStep(
+    system,
+    { steps, next: { actors: Object.fromEntries(locals) } },
+    stepNumber,
+  );
   // Take the messages from the tables, which know the order in which they were sent. `queued` holds the
   // messages that were sent over ordered links.
   const sent = taken.flatMap((id, index) =>

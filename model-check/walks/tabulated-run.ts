@@ -55,9 +55,7 @@ export class TabulatedRun<S, M extends Envelope, E> implements SteeredRun<S, M, 
   }
 
   describeSteps(count: number): CounterexampleStep[] {
-    return this.steps
-      .slice(0, count)
-      .map(({ taken }, index) => describeTakenStep(this.tables, taken, index + 1));
+    return this.steps.slice(0, count).map((step, index) => describeTakenStep(this.tables, step, index + 1));
   }
 
   describeViolation(property: string): Counterexample {

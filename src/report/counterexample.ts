@@ -11,7 +11,7 @@ import { splitQuotedStderr } from '../conformance/index.ts';
 import type { AnySystem } from '../systems/registry.ts';
 import { formatChanges, formatValue } from './changes.ts';
 import { colors as pc } from './colors.ts';
-import { formatStepCount } from './rows.ts';
+import { type AnyReport, formatStepCount } from './rows.ts';
 import { foldSteps, listCaptions, nameFailure } from './run-shape.ts';
 import { formatStderrLines } from './terminal.ts';
 
@@ -101,30 +101,54 @@ export function formatCounterexampleLines(
   system: PrintedSystem,
   lengthRemark: string,
 ): string[] {
-  const { property, statement, length, steps, facts, initial } = counterexample;
-  const numberWidth = String(length).length;
+  const { property, statement, length, steps, facts } = counterexample;
   const captions = listCaptions(counterexample);
   const { failure, stderrLines } = splitQuotedStderr(facts);
   // In a design, the failed call of a program looks like a step that ignores its event.
   const hasFailedCall = property === 'well-behaved' && system.describeMessage && steps.at(-1)?.rule === null;
   const failedStep = hasFailedCall ? length : undefined;
-  const formatRemark = (remark: string) => remark && pc.yellow(remark);
+  const explained = explainSteps(system.foldsRepeats ? foldSteps(counterexample) : steps, system).map(
+    (step) => (step.number === failedStep ? { ...step, remark: ' (gives no valid response)' } : step),
+  );
 
   return [
     `${pc.bold(pc.red(nameFailure(counterexample)))} in ${formatStepCount(length)}${lengthRemark}.${statement === property ? '' : ` ${pc.dim(statement)}`}`,
     '',
-    ...(initial ? [`starts in ${formatValue(initial, system.show)}`, ''] : []),
-    ...explainSteps(system.foldsRepeats ? foldSteps(counterexample) : steps, system).flatMap(
-      ({ number, text, remark, details }) => [
-        ...captions
-          .filter(({ start }) => start === number)
-          .map((caption) => `  ${pc.yellow(`-- ${caption.text} --`)}`),
-        `  ${String(number).padStart(numberWidth)}  ${text}${formatRemark(number === failedStep ? ' (gives no valid response)' : remark)}`,
-        ...details.map((detail) => pc.dim(`  ${' '.repeat(numberWidth)}    ${detail}`)),
-      ],
-    ),
+    ...formatInitialState(counterexample, system),
+    ...explained.flatMap((step) => [
+      ...captions
+        .filter(({ start }) => start === step.number)
+        .map((caption) => `  ${pc.yellow(`-- ${caption.text} --`)}`),
+      ...formatStep(step, length),
+    ]),
     '',
     `  ${pc.bold(pc.red('=>'))} ${failure}`,
     ...formatStderrLines(stderrLines),
   ];
+}
+
+const formatInitialState = (
+  { initial }: Pick<Counterexample, 'initial'>,
+  { show }: PrintedSystem,
+): string[] => (initial ? [`starts in ${formatValue(initial, show)}`, ''] : []);
+
+function formatStep({ number, text, remark, details }: ExplainedStep, runLength: number): string[] {
+  const numberWidth = String(runLength).length;
+  return [
+    `  ${String(number).padStart(numberWidth)}  ${text}${remark && pc.yellow(remark)}`,
+    ...details.map((detail) => pc.dim(`  ${' '.repeat(numberWidth)}    ${detail}`)),
+  ];
+}
+
+export const listGoalRuns = ({ reached }: AnyReport) =>
+  reached.flatMap((goal) => ('run' in goal && goal.run ? [{ name: goal.name, ...goal.run }] : []));
+
+export function formatGoalRuns(report: AnyReport, system: PrintedSystem): string[] {
+  return listGoalRuns(report).flatMap(({ name, steps, isShortest = true, ...run }) => [
+    `${pc.bold(`${name} is reached`)} in ${formatStepCount(steps.length)}${isShortest ? ' (the shortest run)' : ''}.`,
+    '',
+    ...formatInitialState(run, system),
+    ...explainSteps(steps, system).flatMap((step) => formatStep(step, steps.length)),
+    '',
+  ]);
 }

@@ -8,6 +8,8 @@ import {
   type Delivery,
   describeLivenessViolation,
   type Envelope,
+  explainUnvalidated,
+  findIneffectiveSteps,
   findUntakenSteps,
   isFault,
   isOfKindUnvalidated,
@@ -54,7 +56,12 @@ export function confirmLivenessViolation<S, M extends Envelope, E>(
     localStepsOf(steps.slice(cycleStart)).length,
     enabledLocalSteps,
   );
-  return describeLivenessViolation(claim, cycleLength, untaken, system.describe);
+  const missedStates = states.slice(cycleStart).filter((state) => !isOfKindUnvalidated(claim, state));
+  const diagnosis = {
+    explanation: missedStates.map((state) => explainUnvalidated(claim, state)).find(Boolean),
+    ineffective: findIneffectiveSteps(claim, enabledLocalSteps),
+  };
+  return describeLivenessViolation(claim, cycleLength, untaken, diagnosis, system.describe);
 }
 
 function missesGoal<S, M, E>(

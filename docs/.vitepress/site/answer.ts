@@ -1,9 +1,7 @@
 import {
   type CheckOptions,
-  type CoverageGoal,
   concludeCheck,
-  type Envelope,
-  type Property,
+  goalAsProperty,
   type Report,
   searchSystem,
 } from '../../../model-check/internal.ts';
@@ -65,22 +63,7 @@ function heading(system: AnySystem, goal: string): AnySystem {
   if (property) return { ...system, properties: [property], coverageGoals: [] };
   const found = system.coverageGoals?.find(({ name }) => name === goal);
   if (!found) throw new Error(`${goal}: ${system.name} has no coverage goal and no property of that name`);
-  return { ...system, properties: [asProperty(found)], coverageGoals: [] };
-}
-
-/** A property that is violated where a coverage goal is reached. */
-export function asProperty<S, M extends Envelope, E>(goal: CoverageGoal<S, M, E>): Property<S, M, E> {
-  const { name, statement, state, step } = goal;
-  const there = (holds: boolean | undefined) => (holds ? statement : undefined);
-  return {
-    name,
-    kind: 'lemma',
-    statement,
-    ...(state
-      ? { clauses: [{ facts: state.facts, check: (...values) => there(state.holds(...values)) }] }
-      : {}),
-    ...(step ? { step: (taken) => there(step(taken)) } : {}),
-  };
+  return { ...system, properties: [goalAsProperty(found)], coverageGoals: [] };
 }
 
 /** What of an answer is the same in every run, on whatever machine. */

@@ -3,7 +3,7 @@
 import { parse } from 'acorn';
 import { z } from 'zod';
 import { type CheckOptions, type Report, SystemError } from '../../../model-check/index.ts';
-import { searchSystem } from '../../../model-check/internal.ts';
+import { goalAsProperty, searchSystem } from '../../../model-check/internal.ts';
 import { type AcceptorRule, AcceptorState } from '../../../spec/acceptor.ts';
 import { compareBallots, showBallot } from '../../../spec/ballot.ts';
 import { findInnermostIssue } from '../../../spec/issues.ts';
@@ -15,7 +15,6 @@ import { paxos, paxosRoles } from '../../../spec/model/system.ts';
 import { withAcceptor } from '../../../spec/mutants/mutant.ts';
 import { predicate } from '../../../spec/shared/clause.ts';
 import { describeThrownValue, previewValue } from '../../../src/support/input-error.ts';
-import { asProperty } from './answer.ts';
 import { PEOPLE } from './frame.ts';
 import { type Broken, brokenStory } from './story.ts';
 import { digits, sentence, steps } from './words.ts';
@@ -99,7 +98,9 @@ async function searchRules(code: string, search: Search, options: SearchOptions)
     searchSystem({ ...system, properties, coverageGoals: goal('chosen') }, { ...options, maxStates });
   const report = await explore([...whole.properties.filter(({ kind }) => kind === 'requirement'), notStuck]);
   const needsExample = report.verdict === 'holds' && search === SMALL_SEARCH;
-  const { counterexample: run } = needsExample ? await explore(goal('chosen-twice').map(asProperty)) : report;
+  const { counterexample: run } = needsExample
+    ? await explore(goal('chosen-twice').map(goalAsProperty))
+    : report;
   if (!run) return verdictOf(report, bounds);
   const facts =
     run.property === NOT_STUCK ? `ballot ${showBallot(highest)} can never choose a value` : run.facts;

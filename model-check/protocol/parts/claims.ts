@@ -8,6 +8,7 @@ import { markAsOwn } from '../../purity/own-code.ts';
 import type {
   Action,
   CoverageGoal,
+  Destination,
   Fact,
   Observer,
   Predicate,
@@ -123,6 +124,15 @@ export function toPredicate({ views, read }: Reader): Predicate<Any, Any> {
   };
 }
 
+/** Like `toPredicate`, but keeps the string for the report. */
+export function toDestination(reader: Reader): Destination<Any, Any> {
+  const explain = (values: unknown) => {
+    const result = reader.read(...toArguments(values));
+    return typeof result === 'string' ? result : undefined;
+  };
+  return { ...toPredicate(reader), explain };
+}
+
 const describeStates = (views: readonly View[], values: unknown) =>
   toArguments(values)
     .map((value, index) => `${views[index]?.name} is ${value === undefined ? 'undefined' : canonical(value)}`)
@@ -228,7 +238,7 @@ export function deadlockFree<const Actors extends readonly View[]>(
   if (actors === undefined && isFinal === undefined)
     return { ...createRequirement(name, { readers: [] }), finalStates: { facts: [], holds: () => false } };
   const reader = createReader('deadlockFree', name, actors as Actors, isFinal as StateTest<Actors>);
-  return { ...createRequirement(name, { readers: [reader] }), finalStates: toPredicate(reader) };
+  return { ...createRequirement(name, { readers: [reader] }), finalStates: toDestination(reader) };
 }
 
 /**
@@ -268,7 +278,13 @@ export function sometimes<const Actors extends readonly View[]>(
   holds: StateTest<Actors>,
 ): ProtocolGoal {
   const reader = createReader('sometimes', name, actors, holds);
-  return { name, statement: name, state: toPredicate(reader), [SOURCE]: { readers: [reader] } };
+  return {
+    name,
+    statement: name,
+    isExample: true,
+    state: toPredicate(reader),
+    [SOURCE]: { readers: [reader] },
+  };
 }
 
 /** Creates a state constraint: the search does not go on from a state in which `holds` is not true. */

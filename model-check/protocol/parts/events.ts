@@ -32,13 +32,16 @@ const describeContent = ({ type: _type, from: _from, to: _to, ...content }: AnyM
 export const describeMessage = (message: AnyMessage): string =>
   `${message.type} to ${message.to.join(', ') || 'nobody'}${describeContent(message)}`;
 
+export const describeChoice = (choice: Choice = []): string =>
+  choice.length > 0 ? `, choosing ${choice.map(({ value }) => canonical(value)).join(', ')}` : '';
+
 export function describeProtocolStep(step: LocalStep<unknown, AnyMessage, Typed>): string {
   const { actor } = step;
   const action = actionEventOf(step);
   if (action) return `${action.actors[0]}: ${action.name}`;
   const event = step.event as HandlerEvent;
   const { message, messages, choice } = event;
-  const chosen = choice ? `, choosing ${choice.map(({ value }) => canonical(value)).join(', ')}` : '';
+  const chosen = describeChoice(choice);
   if (event.type === 'crash') return `${actor} crashes${chosen}`;
   if (isFault(step)) {
     const { to, dropped } = step.event as Break;

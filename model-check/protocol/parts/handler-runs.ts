@@ -81,10 +81,10 @@ export class HandlerRuns {
     return runs;
   }
 
-  private listOnDrafts(states: readonly unknown[], input: Input): Run[] {
+  listOnDrafts(states: readonly unknown[], input: Input, needsChoice = this.needsChoice): Run[] {
     const runs: Run[] = [];
     const addRun = (effect: Effect | undefined, choice: Choice) => runs.push(toRun(effect, choice));
-    forEachAlternative(() => this.runOnDrafts(states, input), addRun, this.needsChoice);
+    forEachAlternative(() => this.runOnDrafts(states, input), addRun, needsChoice);
     return runs;
   }
 

@@ -6,13 +6,14 @@ import { frozenCopy, isDeepFrozen } from '../../json/canonical.ts';
 import { getOwn } from '../../json/get-own.ts';
 import { markAsOwn } from '../../purity/own-code.ts';
 import { actionEventOf, isFault } from '../../report/describe-step.ts';
-import type { Delivery, FairnessCondition, Liveness, LocalStep } from '../../system/system.ts';
+import type { Delivery, FairnessCondition, Liveness, LocalStep, NamedStep } from '../../system/system.ts';
 import { SystemError } from '../../system/system-error.ts';
 import {
   createReader,
   createRequirement,
   type ProtocolProperty,
   type Reader,
+  toDestination,
   toPredicate,
 } from './claims.ts';
 import { type HandlerEvent, handlerNameOf } from './events.ts';
@@ -53,7 +54,7 @@ function createLivenessProperty(
   return {
     ...createRequirement(name, { readers: readers as readonly Reader[], fairness }),
     eventually: {
-      ...toPredicate(goal),
+      ...toDestination(goal),
       ...(whenever && { whenever: toPredicate(whenever) }),
       ...(recurrence && { recurrence }),
       ...translateFairness(fairness ?? {}),
@@ -129,6 +130,14 @@ export const toOptions = (fairness: FairnessOptions | readonly string[]): Fairne
 export const deliveryOfType = ({ delivery }: FairnessOptions, type: string): Delivery | undefined =>
   typeof delivery === 'string' ? delivery : getOwn(delivery, type);
 
+const namesStep = (entry: string, actor: string, rule: string | null): boolean =>
+  [rule, ANY_STEP].some((name) => entry === name || entry === `${actor}: ${name}`);
+
+export const isFairStep = (
+  { weak = [], strong = [] }: FairnessOptions,
+  { actor, rule }: NamedStep,
+): boolean => [...weak, ...strong].flat().some((entry) => namesStep(entry, actor, rule));
+
 const translations = new WeakMap<object, ReturnType<typeof createTranslation>>();
 
 /**
@@ -171,11 +180,9 @@ function createTranslation(options: FairnessOptions) {
     const actors = action?.actors ?? [step.actor];
     // A step and an action may share their name and their actor, and each is still fair by itself.
     const identity = [action ? 'action' : 'step', step.rule, actors];
-    const isNamedBy = (entry: string) =>
-      [step.rule, ANY_STEP].some((name) => entry === name || entry === `${actors[0]}: ${name}`);
     return STRENGTHS.flatMap((strength) =>
       (options[strength] ?? [])
-        .filter((entry) => [entry].flat().some(isNamedBy))
+        .filter((entry) => [entry].flat().some((name) => namesStep(name, actors[0]!, step.rule)))
         .map((entry) => ({
           name: JSON.stringify(typeof entry === 'string' ? identity : entry),
           strength,

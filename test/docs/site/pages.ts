@@ -2,10 +2,10 @@
 import { createRequire } from 'node:module';
 import type { Locator } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { asProperty } from '../../../docs/.vitepress/site/answer.ts';
 import { type Experiment, experiments } from '../../../docs/.vitepress/site/experiments.ts';
 import { systemOf } from '../../../docs/.vitepress/site/question.ts';
 import { check, type Report } from '../../../model-check/index.ts';
+import { goalAsProperty } from '../../../model-check/internal.ts';
 import { type CheckSpec, formatCheckCommand } from '../../../src/runs/check-spec.ts';
 import { budget, everyNth } from '../../budget.ts';
 import { type OpenSite, visit, type Watched } from '../site.ts';
@@ -119,7 +119,9 @@ async function findRunToGoal(question: CheckSpec, { counterexample, reached }: R
   const goal = reached.find((each) => each.reached);
   if (counterexample || !goal) return {};
   const { system } = systemOf(question);
-  const properties = (system.coverageGoals ?? []).filter(({ name }) => name === goal.name).map(asProperty);
+  const properties = (system.coverageGoals ?? [])
+    .filter(({ name }) => name === goal.name)
+    .map(goalAsProperty);
   const { steps, facts } = expectedOf(await check({ ...system, properties, coverageGoals: [] }));
   expect(steps).toHaveLength(goal.length as number);
   return { steps, facts };

@@ -1,9 +1,8 @@
 /** Measures the message delays that the lesson "Since 2001" states. */
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { asProperty } from '../../../docs/.vitepress/site/answer.ts';
 import { check, type Design, type Envelope, protocol, type System } from '../../../model-check/index.ts';
-import { canonical } from '../../../model-check/internal.ts';
+import { canonical, goalAsProperty } from '../../../model-check/internal.ts';
 
 const lesson = new URL('../../../examples/protocols/since-2001/README.md', import.meta.url);
 
@@ -11,7 +10,11 @@ const lesson = new URL('../../../examples/protocols/since-2001/README.md', impor
 async function measureDelays(system: System, goalName: string): Promise<number> {
   const goal = system.coverageGoals?.find(({ name }) => name === goalName);
   if (!goal) throw new Error(`${system.name} has no coverage goal "${goalName}"`);
-  const { counterexample } = await check({ ...system, properties: [asProperty(goal)], coverageGoals: [] });
+  const { counterexample } = await check({
+    ...system,
+    properties: [goalAsProperty(goal)],
+    coverageGoals: [],
+  });
   if (counterexample?.property !== goalName) throw new Error(`no run reaches "${goalName}"`);
 
   const delaysByActor = new Map<string, number>();
