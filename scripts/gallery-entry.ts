@@ -35,6 +35,8 @@ export interface GalleryResult {
   /** The violated lemmas, in the same order. */
   readonly lemmas: readonly ViolatedProperty[] | 'not checked';
   readonly story?: GalleryStory;
+  /** The coverage gaps that make the verdict `incomplete` although nothing is violated. Only `smallest` has them. */
+  readonly gaps?: readonly string[];
 }
 
 /** The evidence that a configuration of single-decree Paxos is minimal: no smaller one shows the bug. */

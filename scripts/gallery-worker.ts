@@ -2,7 +2,7 @@
 
 import { parentPort } from 'node:worker_threads';
 import type { Report } from '../model-check/index.ts';
-import { searchSystem } from '../model-check/internal.ts';
+import { searchSystem, unreached } from '../model-check/internal.ts';
 import { listReducedSizes, listSmallerSizes, sizeOf, totalSize } from '../spec/mutants/index.ts';
 import { InputError } from '../src/support/input-error.ts';
 import {
@@ -45,7 +45,8 @@ parentPort?.on('message', async ({ system, mutant: name, part, configuration }: 
     correct: namedSystem.build(configuration),
   });
   const jobsByPart = {
-    smallest: () => explore(mutant.buildDemonstration(), buildVersions(), configuration),
+    smallest: () =>
+      explore(mutant.buildDemonstration(), buildVersions(), configuration, /* listsGaps */ true),
     also: () => explore(mutant.build(configuration), buildVersions(), configuration),
     large: () => exploreLarge(mutant.build(configuration), configuration),
     smaller: () => searchSmaller(mutant),
@@ -59,9 +60,12 @@ async function explore(
   system: AnySystem,
   versions: Versions,
   configuration: Configuration,
+  listsGaps = false,
 ): Promise<GalleryResult> {
   const report = await searchSystem(system, { enough: () => false, maxStates: MAX_STATES.usual });
   const run = summarizeReport(configuration, report);
+  const gaps = listsGaps && report.verdict === 'holds' ? unreached(report) : [];
+  if (gaps.length > 0) return { ...run, gaps };
   // The gallery of single-decree Paxos shows no counterexamples.
   if (!report.counterexample || system.name === 'paxos') return run;
   return { ...run, story: await buildStory(system, versions, report) };

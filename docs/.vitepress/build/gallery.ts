@@ -89,11 +89,13 @@ function renderGallery({ heading, system: name, groups }: Gallery): string[] {
 
 /** Says in a sentence what the checker finds in a mutant's smallest configuration. */
 function describeResult(system: NamedSystem, result: GalleryResult): string {
-  const { configuration, requirements, lemmas, ended } = result;
+  const { configuration, requirements, lemmas, ended, gaps } = result;
   const [requirement] = requirements;
   const bounds = `*Bounds:* ${describeGalleryConfiguration(system, configuration)}.`;
   if (requirement)
     return `The requirement \`${requirement.name}\` is violated after ${formatCount(requirement.length, 'step')}. ${bounds}`;
+  if (gaps)
+    return `No property is violated, but the verdict is \`incomplete\`, because ${listed(gaps.map((gap) => `the ${gap}`))}. ${bounds}`;
   const verdict =
     ended === 'all explored' ? 'Every requirement holds' : 'No run that was explored violates a requirement';
   const names = lemmas === 'not checked' ? [] : lemmas.map(({ name }) => `\`${name}\``);

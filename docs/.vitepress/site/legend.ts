@@ -11,7 +11,7 @@ interface NamedActor {
 }
 
 /** The marks of Raft's common messages in a diagram, by type. Other messages are marked with their term. */
-export const RAFT_LABELS: Readonly<Record<string, { label: string; meaning: string }>> = {
+const RAFT_LABELS: Readonly<Record<string, { label: string; meaning: string }>> = {
   'request-vote': { label: 'ask', meaning: 'a request for votes' },
   vote: { label: 'vote', meaning: 'a vote' },
   append: { label: 'app', meaning: 'an append' },
@@ -19,12 +19,18 @@ export const RAFT_LABELS: Readonly<Record<string, { label: string; meaning: stri
   reply: { label: 'done', meaning: 'the reply for a committed entry' },
 };
 
-interface MessageFields {
+export interface MessageFields {
   readonly type?: string;
   readonly ballot?: Ballot | null;
   readonly term?: number;
   readonly value?: unknown;
+  readonly success?: boolean;
 }
+
+const REFUSAL_LABEL = { label: 'no', meaning: 'the refusal of an append' };
+
+export const findRaftLabel = ({ type = '', success }: MessageFields) =>
+  success === false ? REFUSAL_LABEL : RAFT_LABELS[type];
 
 export function describeNotation(
   steps: readonly CounterexampleStep[],
@@ -52,7 +58,7 @@ function describeBallots(messages: readonly MessageFields[]): string | undefined
   if (!term) return undefined;
   const marks = messages.flatMap((message) => {
     if (message.term === undefined) return [];
-    const { label, meaning } = RAFT_LABELS[message.type ?? ''] ?? {
+    const { label, meaning } = findRaftLabel(message) ?? {
       label: `T${term}`,
       meaning: `another message of term ${term}`,
     };

@@ -69,5 +69,10 @@ const sentenceCase = (text: string): string => `${text.charAt(0).toUpperCase()}$
 export const findDeclarationLine = (text: string, name: string): number =>
   text.split('\n').findIndex((line) => /^(?:export )?(?:const|function) (\w+)/.exec(line)?.[1] === name);
 
+/** Returns the section of that name, or else the first section that declares the name, perhaps inside a function. */
+export const findSection = ({ sections }: Annotations, name: string): AnnotatedSection | undefined =>
+  sections.find((section) => section.name === name) ??
+  sections.find(({ code }) => findDeclarationLine(code.replace(/^ +/gm, ''), name) !== -1);
+
 /** Returns where on the site the `Source` of a file or a folder is. */
 export const sourceDataPath = (path: string): string => `/sources/${path}.json`;

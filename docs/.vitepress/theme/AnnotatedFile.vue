@@ -1,10 +1,14 @@
 <script setup lang="ts">
 import { withBase } from 'vitepress';
 import { computed, onMounted } from 'vue';
-import { type AnnotatedSource, headingOf, withoutHeading } from '../site/source.ts';
+import { type AnnotatedSource, findSection, headingOf, withoutHeading } from '../site/source.ts';
 import SourceCode from './SourceCode.vue';
 
-const { source, path } = defineProps<{ source: AnnotatedSource; path: string }>();
+const { source, path, declaration } = defineProps<{
+  source: AnnotatedSource;
+  path: string;
+  declaration: string;
+}>();
 
 /** A file declares its schemas and types first, but a reader comes for the rules. */
 const groups = computed(() =>
@@ -17,7 +21,10 @@ const groups = computed(() =>
 const idOf = (name: string) => `path=${path}&at=${name}`;
 
 // The file arrives after the browser has looked for the heading.
-onMounted(() => document.getElementById(location.hash.slice(1))?.scrollIntoView());
+onMounted(() => {
+  const section = findSection(source, declaration);
+  if (section) document.getElementById(idOf(section.name))?.scrollIntoView();
+});
 
 /** A longer list is folded, so that it does not push the next rule off the screen. */
 const MAX_UNFOLDED_MISTAKES = 4;

@@ -2,8 +2,11 @@
  * A small static file server for the documentation site, used by `synod explore` and `synod check --open`.
  */
 import { once } from 'node:events';
-import { createServer } from 'node:http';
+import { readFile } from 'node:fs/promises';
+import { createServer, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
+import { join } from 'node:path';
+import { gunzipSync } from 'node:zlib';
 
 export interface StaticServer {
   /** The base URL, without a trailing slash: `http://127.0.0.1:4000`. */
@@ -30,9 +33,7 @@ export async function serveFolder(folder: string, port = 0): Promise<StaticServe
     request.headers['accept-encoding'] = 'gzip';
     // sirv throws on an invalid range, and no page needs one.
     delete request.headers.range;
-    sendFile(request, response, () => {
-      response.writeHead(404, { 'content-type': 'text/plain' }).end('not found\n');
-    });
+    sendFile(request, response, () => sendNotFound(folder, response));
   });
   await once(server.listen(port, '127.0.0.1'), 'listening');
   return {
@@ -43,4 +44,15 @@ export async function serveFolder(folder: string, port = 0): Promise<StaticServe
         server.closeAllConnections();
       }),
   };
+}
+
+/** Sends the folder's page 404.html, if there is one. sirv could send that page only with the status 200. */
+async function sendNotFound(folder: string, response: ServerResponse): Promise<void> {
+  const file = join(folder, '404.html');
+  const page = await Promise.any([readFile(file), readFile(`${file}.gz`).then(gunzipSync)]).catch(
+    () => undefined,
+  );
+  response
+    .writeHead(404, { 'content-type': page ? 'text/html;charset=utf-8' : 'text/plain' })
+    .end(page ?? 'not found\n');
 }

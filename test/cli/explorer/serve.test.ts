@@ -91,6 +91,18 @@ describe('the static file server', () => {
     });
   });
 
+  test.each([
+    ['404.html', 'no such page'],
+    ['404.html.gz', gzipSync('no such page')],
+  ])('responds to a wrong address with the page %s', async (file, content) => {
+    writeFileSync(join(folder, file), content);
+    expect(await ask(served.url, '/reading/nothing.html')).toEqual({
+      status: 404,
+      type: 'text/html;charset=utf-8',
+      text: 'no such page',
+    });
+  });
+
   test('survives a deleted file and an invalid range', async () => {
     rmSync(join(folder, 'explorer.html'));
     expect((await ask(served.url, '/explorer')).status).toBe(404);

@@ -150,10 +150,11 @@ export function testChecks(open: OpenSite): void {
       await box.locator('button.primary').click();
       await box.locator('[data-state="done"]').waitFor({ timeout: 120_000 });
       // A harmless one may break a lemma.
-      const breaksLemma = log.find((entry) => entry.name === name)?.smallest.lemmas.length;
+      const { lemmas, gaps } = log.find((entry) => entry.name === name)!.smallest;
+      const withoutViolation = gaps ? 'incomplete' : 'holds';
       expect({ name, verdict: await box.locator('.verdict').getAttribute('class') }).toEqual({
         name,
-        verdict: `verdict ${harmless === undefined || breaksLemma ? 'violated' : 'holds'}`,
+        verdict: `verdict ${harmless === undefined || lemmas.length > 0 ? 'violated' : withoutViolation}`,
       });
     }
     expect(complaints).toEqual([]);
