@@ -3,12 +3,12 @@ import { canonical, OUT_OF_REACH } from '../../model-check/internal.ts';
 import { InputError, previewValue } from '../support/input-error.ts';
 import type { AnySystem } from '../systems/registry.ts';
 import type { RecordedStep } from './follow.ts';
-import type { Claim, Link } from './link.ts';
+import type { Cause, Claim, Link } from './link.ts';
 import { decodeRun, encodeRun, type Moment, replay } from './stepping.ts';
 import { findViolationOfRun, TOO_MANY_STATES } from './violation.ts';
 
 /** The part of a link that describes a run. */
-export type RunLink = Pick<Link, 'run' | 'claim'>;
+export type RunLink = Pick<Link, 'run' | 'claim' | 'causes'>;
 
 export interface Violation extends Claim {
   readonly facts: string;
@@ -19,6 +19,8 @@ export interface LinkedRun {
   readonly choiceIndices: readonly number[];
   /** The violation that the link claims for the end of the run. */
   readonly violation?: Violation | undefined;
+  /** The causes that the link names for that violation. */
+  readonly causes?: readonly Cause[] | undefined;
 }
 
 /**
@@ -44,14 +46,15 @@ const MAX_LATER_STATES = 500;
 /**
  * Replays the run of a link. Anybody can write a link, so the violation that it claims is evaluated again.
  *
+ * @param replayed the run, if the caller has already taken its choices
  * @throws InputError if the system has no such run, or if the run does not violate the property
  */
 export function followLink(
   system: AnySystem,
-  { run: text = '', claim }: RunLink,
-  timeoutMs?: number,
+  { run: text = '', claim, causes }: RunLink,
+  replayed?: Moment[],
 ): LinkedRun {
-  const { run, choiceIndices } = decodeRun(system, text, timeoutMs);
+  const { run, choiceIndices } = decodeRun(system, text, replayed);
   if (!claim) return { run, choiceIndices };
 
   const property = system.properties.find(({ name }) => name === claim.property);
@@ -67,5 +70,5 @@ export function followLink(
     found === TOO_MANY_STATES
       ? `${OUT_OF_REACH} (according to the check that made this link; too many states can follow for the explorer to confirm that)`
       : found;
-  return { run, choiceIndices, violation: { ...claim, facts } };
+  return { run, choiceIndices, violation: { ...claim, facts }, causes };
 }

@@ -71,24 +71,21 @@ export function momentAfter(system: AnySystem, stepNumber: number, { referenceSt
   };
 }
 
-/**
- * Returns the run that takes the choices with the given indices. The run ends early at an invalid index.
- *
- * @param deadline a time on the clock of `performance.now()`
- * @throws InputError if the deadline passes before the run is complete
- */
-export function replayChoices(
-  system: AnySystem,
-  choiceIndices: readonly number[],
-  deadline = Infinity,
-): Moment[] {
-  return buildRun(system, choiceIndices, (choiceIndex) => {
-    if (performance.now() <= deadline) return choiceIndex;
-    throw new InputError(
-      `the run in this link has ${choiceIndices.length} steps, and takes too long to replay`,
-    );
-  }).run;
+/** Yields the moments of the run that takes the choices with the given indices. The run ends early at an invalid index. */
+export function* generateMoments(system: AnySystem, choiceIndices: readonly number[]): Generator<Moment> {
+  let moment = firstMoment(system);
+  yield moment;
+  for (const [index, choiceIndex] of choiceIndices.entries()) {
+    const choice = allChoicesOf(moment)[choiceIndex];
+    if (!choice) return;
+    moment = momentAfter(system, index + 1, choice);
+    yield moment;
+  }
 }
+
+export const replayChoices = (system: AnySystem, choiceIndices: readonly number[]): Moment[] => [
+  ...generateMoments(system, choiceIndices),
+];
 
 /**
  * Replays the steps of a report. Returns the run, and the index of each choice that was taken.
@@ -96,37 +93,20 @@ export function replayChoices(
  * @throws Error if a step is not enabled
  */
 export function replay(system: AnySystem, steps: readonly Pick<Choice, 'actor' | 'event'>[]) {
-  const built = buildRun(system, steps, ({ actor, event }, moment) =>
-    allChoicesOf(moment).findIndex((choice) => choice.actor === actor && choice.event === event),
-  );
-  const takenCount = built.choiceIndices.length;
-  if (takenCount < steps.length)
-    throw new Error(`the explorer cannot take step ${takenCount + 1} of this run of ${steps.length} steps`);
-  return built;
-}
-
-const allChoicesOf = ({ choices, idleChoices }: Moment) => [...choices, ...idleChoices];
-
-/** Builds a run by taking the choice that `pickChoice` selects for each step, until an index is invalid. */
-function buildRun<T>(
-  system: AnySystem,
-  steps: readonly T[],
-  pickChoice: (step: T, moment: Moment) => number,
-) {
+  const run = [firstMoment(system)];
   const choiceIndices: number[] = [];
-  let moment = firstMoment(system);
-  const run = [moment];
-  for (const step of steps) {
-    const choiceIndex = pickChoice(step, moment);
-    // Undefined for an invalid index, such as the -1 of `findIndex`.
-    const choice = allChoicesOf(moment)[choiceIndex];
-    if (!choice) break;
-    choiceIndices.push(choiceIndex);
-    moment = momentAfter(system, run.length, choice);
-    run.push(moment);
+  for (const { actor, event } of steps) {
+    const choices = allChoicesOf(run.at(-1)!);
+    const choice = choices.find((each) => each.actor === actor && each.event === event);
+    if (!choice)
+      throw new Error(`the explorer cannot take step ${run.length} of this run of ${steps.length} steps`);
+    choiceIndices.push(choices.indexOf(choice));
+    run.push(momentAfter(system, run.length, choice));
   }
   return { run, choiceIndices };
 }
+
+const allChoicesOf = ({ choices, idleChoices }: Moment) => [...choices, ...idleChoices];
 
 function createMoment(system: AnySystem, state: State, lastStep?: Step): Moment {
   const violations = system.properties.flatMap((property) => {
@@ -235,23 +215,34 @@ export function encodeRun(run: readonly Moment[], choiceIndices: readonly number
   return choiceIndices.length === 0 ? '' : `${choiceIndices.join('.')}_${computeChecksum(run)}`;
 }
 
-/** How long replaying the run of a link may block the page. */
-const REPLAY_TIMEOUT_MS = 2000;
+/** The page keeps the states and the choices of every step, so a longer run could exhaust its memory. */
+const MAX_LINKED_STEPS = 5000;
+
+/** @throws InputError if the encoded run is too long */
+export function parseChoiceIndices(text: string): number[] {
+  const [indicesText = ''] = text.split('_');
+  const choiceIndices = indicesText === '' ? [] : indicesText.split('.').map(Number);
+  if (choiceIndices.length > MAX_LINKED_STEPS)
+    throw new InputError(
+      `the run in this link has ${choiceIndices.length} steps, but the explorer shows at most ${MAX_LINKED_STEPS}`,
+    );
+  return choiceIndices;
+}
 
 /**
  * Replays a run that `encodeRun` has encoded. Returns the run, and the index of each choice that was taken.
  *
- * @throws InputError if the text is not a run of this system (the rules may have changed since the link was
- *   made), or if replaying it takes too long
+ * @param replayed the run, if the caller has already taken the choices
+ * @throws InputError if the text is not a run of this system, whose rules may have changed since the link was made
  */
 export function decodeRun(
   system: AnySystem,
   text: string,
-  timeoutMs = REPLAY_TIMEOUT_MS,
+  replayed?: Moment[],
 ): { run: Moment[]; choiceIndices: number[] } {
-  const [indicesText = '', checksum] = text.split('_');
-  const choiceIndices = indicesText === '' ? [] : indicesText.split('.').map(Number);
-  const run = replayChoices(system, choiceIndices, performance.now() + timeoutMs);
+  const [, checksum] = text.split('_');
+  const choiceIndices = parseChoiceIndices(text);
+  const run = replayed ?? replayChoices(system, choiceIndices);
   if (
     run.length !== choiceIndices.length + 1 ||
     (choiceIndices.length > 0 && computeChecksum(run) !== checksum)

@@ -148,7 +148,7 @@ async function saveReport(...args: string[]) {
 /** Follows the opened link as the explorer does, and compares the run with the report. */
 async function expectOpenedRun({ counterexample, guiltyAnswers }: Report): Promise<void> {
   const link = parseLink(new URL(await opened()).hash.slice(1));
-  const { run, violation } = followLink(systemOf(link.check).system, link, Infinity);
+  const { run, violation } = followLink(systemOf(link.check).system, link);
   expect(run.length).toBeGreaterThan(1);
   expect(run.slice(1).map(({ step }) => step)).toEqual(counterexample?.steps);
   expect(violation?.property).toBe(counterexample?.property);

@@ -5,9 +5,16 @@ import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { experiments } from '../../docs/.vitepress/site/experiments.ts';
+import {
+  findDeclarationLine,
+  findSection,
+  type Source,
+  sourceDataPath,
+} from '../../docs/.vitepress/site/source.ts';
 import { needsTool } from '../needs.ts';
 import { testAddresses } from './site/addresses.ts';
 import { testChecks } from './site/checks.ts';
+import { testExplanations } from './site/explanations.ts';
 import { testExplorer } from './site/explorer.ts';
 import { testFastPaxosQuorums } from './site/fast-paxos.ts';
 import { testFigures } from './site/figures.ts';
@@ -47,6 +54,21 @@ describe('the files of the built site', () => {
     const files = new Set(filesOf(site));
     const dead = pages.flatMap((page) => deadLinksOf(site, page, files).map((link) => `${page}: ${link}`));
     expect(dead).toEqual([]);
+  });
+
+  test('link only to declarations that the source viewer finds', () => {
+    const read = (path: string) => readFileSync(join(site, path), 'utf8');
+    const links = filesOf(site)
+      .filter((path) => path.endsWith('.html'))
+      .flatMap((page) => [...read(page).matchAll(/#path=([^"&]+)&amp;at=([^"]+)"/g)]);
+    expect(links.length).toBeGreaterThan(50);
+    const lost = links.filter(([, path = '', name = '']) => {
+      const source: Source = JSON.parse(read(sourceDataPath(path)));
+      return 'sections' in source
+        ? !findSection(source, name)
+        : !('text' in source) || findDeclarationLine(source.text, name) === -1;
+    });
+    expect(lost.map(([link]) => link)).toEqual([]);
   });
 
   test('have a unique description on each page', () => {
@@ -94,6 +116,7 @@ describe('in Chromium', needsTool('chromium', executable !== undefined), () => {
   testChecks(open);
   testExplorer(open);
   testAddresses(open);
+  testExplanations(open);
   testFastPaxosQuorums(open);
   testFirstSight(open);
   testFigures(open);

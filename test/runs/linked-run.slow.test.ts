@@ -21,7 +21,7 @@ const stalls = { system: 'raft', mutant: 'refusal-ignored' };
 function open(text: string) {
   const link = parseLink(text);
   const { system } = systemOf(link.check);
-  return { system, ...followLink(system, link, Infinity) };
+  return { system, ...followLink(system, link) };
 }
 
 test('the comparison has the mutants of all systems', () => {

@@ -1,6 +1,6 @@
 <script setup lang="ts">
 import { withBase } from 'vitepress';
-import { computed, onBeforeUnmount, shallowRef, watch } from 'vue';
+import { computed, onBeforeUnmount, onMounted, shallowRef, useTemplateRef, watch } from 'vue';
 import type { Progress } from '../../../model-check/index.ts';
 import type { CheckSpec } from '../../../src/runs/check-spec.ts';
 import { formatLink } from '../../../src/runs/link.ts';
@@ -10,8 +10,10 @@ import { digits, steps } from '../site/words.ts';
 import { type Asking, ask } from './ask.ts';
 import CommandLine from './CommandLine.vue';
 import BoardRun from './figures/BoardRun.vue';
+import { findKeptAnswer, keepAnswer } from './left-check.ts';
 import ReportView from './ReportView.vue';
 import RunStory from './RunStory.vue';
+import { unfold } from './reveal.ts';
 import VerdictCaveats from './VerdictCaveats.vue';
 
 /** A check that runs here, in the page: a button, how it goes, and what is found. */
@@ -53,6 +55,18 @@ function run() {
   });
 }
 
+/** One button starts and stops the check, so that it keeps the focus. The second half of a double click does neither. */
+function toggle({ detail: clickCount }: MouseEvent) {
+  if (clickCount > 1) return;
+  if (asking.value) asking.value.stop();
+  else run();
+}
+
+function showKeptAnswer() {
+  forget();
+  found.value = findKeptAnswer(command);
+}
+
 const isSame = computed(
   () => found.value && recorded && JSON.stringify(finding(found.value)) === JSON.stringify(recorded.finding),
 );
@@ -60,18 +74,19 @@ const isComplete = computed(
   () => found.value && (found.value.report.verdict !== 'incomplete' || found.value.report.failedByWarnings),
 );
 
-watch(() => JSON.stringify(question), forget);
+const box = useTemplateRef<HTMLElement>('box');
+watch(() => JSON.stringify(question), showKeptAnswer, { immediate: true });
+onMounted(() => found.value && unfold(box.value!));
 onBeforeUnmount(forget);
 defineExpose({ run });
 </script>
 
 <template>
-  <div class="check-run" :data-state="asking ? 'running' : found ? 'done' : wrong ? 'wrong' : 'ready'">
+  <div ref="box" class="check-run" :data-state="asking ? 'running' : found ? 'done' : wrong ? 'wrong' : 'ready'">
     <p class="controls">
-      <button v-if="!asking" type="button" class="primary" @click="run">
-        {{ found ? 'Check again' : 'Check every interleaving' }}
+      <button type="button" :class="{ primary: !asking }" @click="toggle">
+        {{ asking ? 'Stop' : found ? 'Check again' : 'Check every interleaving' }}
       </button>
-      <button v-else type="button" @click="asking.stop()">Stop</button>
       <CommandLine :command />
     </p>
     <p v-if="asking" class="progress" role="status">
@@ -99,7 +114,8 @@ defineExpose({ run });
     <div aria-live="polite">
       <ReportView v-if="found" :found :board />
       <p v-if="found?.link">
-        <a :href="`${withBase('/explorer.html')}#${formatLink({ check: question, ...found.link })}`">Open this run in the explorer</a>
+        <a :href="`${withBase('/explorer.html')}#${formatLink({ check: question, ...found.link })}`"
+          @click="keepAnswer(command, found)">Open this run in the explorer</a>
       </p>
       <p v-if="isSame" class="same">Your browser has found the same result as the build of this page.</p>
       <p v-else-if="recorded && isComplete" class="verdict violated" role="alert">

@@ -19,6 +19,7 @@ import { useAddress } from './address.ts';
 import { type Asking, ask } from './ask.ts';
 import ChoiceList from './ChoiceList.vue';
 import CommandLine from './CommandLine.vue';
+import { useLinkReplay } from './link-replay.ts';
 import MomentView from './MomentView.vue';
 import RunRows from './RunRows.vue';
 import SystemForm from './SystemForm.vue';
@@ -27,16 +28,17 @@ import VerdictBar from './VerdictBar.vue';
 /** A run that the reader makes: every step that can be taken is offered, and the whole run stands in the address. */
 const question = shallowRef<CheckSpec>(presets[OPENING_PRESET]!.check);
 const system = computed(() => systemOf(question.value).system);
-/** The checker has made its own links a moment ago, so they get all the time that they need. */
-const NO_TIMEOUT = Infinity;
-const shown = shallowRef<LinkedRun>(followLink(system.value, openings.explorer, NO_TIMEOUT));
+const shown = shallowRef<LinkedRun>(followLink(system.value, openings.explorer));
 /** The selected step. */
 const at = ref(shown.value.choiceIndices.length);
 const wrong = ref('');
 /** It may quote a link. */
 const message = computed(() => escapeInvisible(truncateText(wrong.value, 1000)));
-/** A link that could not be opened. It stays in the address, and no other run is shown in its place. */
-const refusedLink = ref('');
+/** A link that is being replayed, or could not be opened. It stays in the address, and no other run is shown in its place. */
+const pendingLink = ref('');
+const { progress, replay, cancel: cancelReplay } = useLinkReplay();
+/** The runs before each Undo, the latest last. Any other change of the run empties the list. */
+const undone = shallowRef<readonly { readonly run: LinkedRun; readonly step: number }[]>([]);
 const asking = shallowRef<Asking>();
 const goal = ref('');
 /** The name of the scenario whose run is shown, until the reader changes the run. */
@@ -55,6 +57,7 @@ const moment = computed((): Moment => {
     violations: { ...selected.violations, [violation.value.property]: violation.value.facts },
   };
 });
+const canStep = computed(() => !pendingLink.value && moment.value.choices.length > 0);
 const bar = computed(() => {
   const { state, violations } = moment.value;
   const broken = system.value.properties.filter(({ name }) => name in violations);
@@ -81,8 +84,9 @@ const goals = computed(() => ({
 
 /** Shows a run in place of whatever the explorer was showing or searching for. */
 function show(run: LinkedRun, step = run.choiceIndices.length) {
-  endSearch();
-  wrong.value = refusedLink.value = goal.value = scenario.value = '';
+  endPendingWork();
+  goal.value = '';
+  undone.value = [];
   shown.value = run;
   at.value = Math.min(step, run.choiceIndices.length);
 }
@@ -106,24 +110,37 @@ function take(place: number) {
 }
 
 function undo() {
-  if (at.value > 0) show(firstSteps(at.value - 1));
+  if (at.value === 0) return;
+  const runs = [...undone.value, { run: shown.value, step: at.value }];
+  show(firstSteps(at.value - 1));
+  undone.value = runs;
+}
+
+function redo() {
+  const runs = undone.value;
+  const latest = runs.at(-1);
+  if (!latest) return;
+  show(latest.run, latest.step);
+  undone.value = runs.slice(0, -1);
 }
 
 function wander(steps: number) {
-  for (let step = 0; step < steps && moment.value.choices.length > 0; step++) {
+  for (let step = 0; step < steps && canStep.value; step++) {
     take(Math.floor(Math.random() * moment.value.choices.length));
   }
 }
 
-function endSearch() {
+/** Ends a search or a replay, and removes what was said about the previous run. */
+function endPendingWork() {
+  cancelReplay();
   asking.value?.forget();
   asking.value = undefined;
+  wrong.value = pendingLink.value = scenario.value = '';
 }
 
 /** Goes the shortest way to a coverage goal, or to where a property is broken. */
 function goTo(name: string) {
-  endSearch();
-  wrong.value = refusedLink.value = scenario.value = '';
+  endPendingWork();
   goal.value = name;
   if (name === '') return;
   asking.value = ask({ ...question.value, goal: name }, (reply) => {
@@ -136,49 +153,57 @@ function goTo(name: string) {
 
 function showFound(name: string, { link, report }: Answer) {
   if (link) {
-    shown.value = followLink(system.value, link, NO_TIMEOUT);
+    shown.value = followLink(system.value, link);
     at.value = taken.value.length;
+    undone.value = [];
   } else if (report.verdict === 'holds') wrong.value = `${name}: no run leads there; all were tried`;
   else wrong.value = `${name}: not found; ended by ${report.stopped}`;
 }
 
-/** Returns whether the action has succeeded, and shows its error if not. */
-function attempt(action: () => void): boolean {
+/** Shows the error of an action that fails. */
+async function attempt(action: () => void | Promise<void>) {
   try {
-    action();
-    return true;
+    await action();
   } catch (error) {
     wrong.value = error instanceof Error ? error.message : String(error);
-    return false;
   }
 }
 
-/** @throws InputError if the link cannot be followed. Nothing changes then, because its words are those of its author. */
-function open(link: Link) {
-  const run = followLink(systemOf(link.check).system, link);
-  question.value = link.check;
-  show(run, link.step);
-  if (link.goal !== undefined) goTo(link.goal);
+/** @throws InputError if the system cannot be built. Nothing changes then. */
+function changeSystem(check: CheckSpec) {
+  show(followLink(systemOf(check).system, {}));
+  question.value = check;
 }
 
 /** How many addresses were read: each resets the form. */
 const given = ref(0);
-function openAddress(text: string) {
+function openAddress(text: string, scenarioName = '') {
   begin();
-  if (attempt(() => open(parseLink(text)))) given.value += 1;
-  else refusedLink.value = text;
+  pendingLink.value = text;
+  attempt(async () => {
+    const link = parseLink(text);
+    const run = await replay(systemOf(link.check).system, link);
+    if (!run) return;
+    // Only now is the system shown, because the words of a refused link are those of its author.
+    question.value = link.check;
+    show(run, link.step);
+    if (link.goal !== undefined) goTo(link.goal);
+    scenario.value = scenarioName;
+    given.value += 1;
+  });
 }
 
 const address = computed(() => {
-  const { run, choiceIndices, violation: claim } = shown.value;
+  const { run, choiceIndices, violation: claim, causes } = shown.value;
   const link: Link = {
     check: question.value,
     run: encodeRun(run, choiceIndices),
     claim,
+    causes,
     step: at.value < choiceIndices.length ? at.value : undefined,
     goal: asking.value && goal.value,
   };
-  return refusedLink.value || formatLink(link);
+  return pendingLink.value || formatLink(link);
 });
 watch(address, useAddress(openAddress));
 
@@ -186,24 +211,25 @@ const isMounted = ref(false);
 onMounted(() => {
   isMounted.value = true;
 });
-onBeforeUnmount(endSearch);
+onBeforeUnmount(endPendingWork);
 </script>
 
 <template>
   <section class="explorer panel" aria-label="Explorer">
     <div class="presets" role="group" aria-label="Scenarios">
       <button v-for="(link, name) in presets" :key="name" type="button" :aria-pressed="name === scenario"
-        @click="openAddress(formatLink(link)); scenario = name">{{ name }}</button>
+        @click="openAddress(formatLink(link), name)">{{ name }}</button>
     </div>
     <details class="which">
       <summary>Change the system: <CommandLine :command="commandFor(question)" /></summary>
-      <SystemForm v-if="isMounted" :key="given" :model-value="question" @update:model-value="attempt(() => open({ check: $event }))" />
+      <SystemForm v-if="isMounted" :key="given" :model-value="question" @update:model-value="attempt(() => changeSystem($event))" />
     </details>
     <div class="stepper" role="group" aria-label="The run">
       <button type="button" :aria-disabled="at === 0" @click="undo">Undo</button>
-      <button type="button" :aria-disabled="taken.length === 0 && !refusedLink" @click="begin">Start again</button>
-      <button type="button" :aria-disabled="moment.choices.length === 0" @click="wander(1)">Random step</button>
-      <button type="button" :aria-disabled="moment.choices.length === 0" @click="wander(10)">Ten random steps</button>
+      <button type="button" :aria-disabled="undone.length === 0" @click="redo">Redo</button>
+      <button type="button" :aria-disabled="taken.length === 0 && !pendingLink" @click="begin">Start again</button>
+      <button type="button" :aria-disabled="!canStep" @click="wander(1)">Random step</button>
+      <button type="button" :aria-disabled="!canStep" @click="wander(10)">Ten random steps</button>
       <label>
         <span class="visually-hidden">Take me to</span>
         <select v-model="goal" @change="goTo(goal)">
@@ -219,14 +245,19 @@ onBeforeUnmount(endSearch);
       <button v-if="asking" type="button" @click="asking.stop()">Stop searching</button>
     </div>
     <p v-if="wrong" class="verdict incomplete" role="alert">{{ message }}</p>
-    <div v-if="!refusedLink" class="standing" role="status">
+    <p v-if="progress" class="progress">
+      <label>Replaying the run of this link <progress :value="progress.taken" :max="progress.total" /></label>
+      {{ progress.taken }} of {{ progress.total }} steps
+    </p>
+    <div v-if="!pendingLink" class="standing" role="status">
       <VerdictBar :bar />
       <small class="visually-hidden">{{ moment.step ? `After step ${at}: ${moment.step.text}` : 'Before the first step' }}</small>
     </div>
-    <div v-if="!refusedLink" class="explorer-parts">
+    <div v-if="!pendingLink" class="explorer-parts">
       <div class="past">
         <h2 id="the-run">The run</h2>
-        <RunRows v-model="at" :story />
+        <RunRows v-model="at" :story :causes="shown.causes" />
+        <p v-if="shown.causes" class="hint">The cause is quoted from the link. The explorer has confirmed only the violation.</p>
         <p v-if="asking" class="hint">The checker is searching for the run…</p>
         <p v-else-if="taken.length === 0" class="hint">Nothing has happened yet. Choose a step under “What can happen next”.</p>
         <p v-if="cycle" class="hint cycle">{{ cycle.text }}</p>

@@ -1,12 +1,19 @@
 <script setup lang="ts">
 import { nextTick, onBeforeUnmount, onMounted, shallowRef, useTemplateRef, watch } from 'vue';
+import type { Cause } from '../../../src/runs/link.ts';
+import { truncateText } from '../../../src/support/brief.ts';
+import { escapeInvisible } from '../../../src/support/escape.ts';
 import type { Story } from '../site/story.ts';
 import { sizeOf, x } from '../site/wires.ts';
 import RunDiagram from './RunDiagram.vue';
 
 /** The explorer's run: the diagram, and the whole text of each step next to its row if there is room. */
-const { story } = defineProps<{ story: Story }>();
+const { story, causes = [] } = defineProps<{ story: Story; causes?: readonly Cause[] | undefined }>();
 const at = defineModel<number>({ required: true });
+
+/** The texts come from a link, which anybody can write. */
+const listCauses = (number: number) =>
+  causes.filter(({ step }) => step === number).map(({ text }) => escapeInvisible(truncateText(text, 1000)));
 
 const pane = useTemplateRef<HTMLElement>('pane');
 const list = useTemplateRef<HTMLElement>('list');
@@ -46,7 +53,7 @@ onMounted(() => {
     </div>
     <ol ref="list">
       <li v-for="{ number, text } in story.steps" :key="number" :class="{ later: number > at, now: number === at }">
-        <button type="button" class="plain" @click="at = number">{{ text }}</button>
+        <button type="button" class="plain" @click="at = number">{{ text }}<strong v-for="cause in listCauses(number)" :key="cause" class="cause">◀ Cause: {{ cause }}</strong></button>
       </li>
     </ol>
   </div>
@@ -118,6 +125,15 @@ onMounted(() => {
 .plain::before {
   color: var(--vp-c-text-2);
   content: counter(step) ". ";
+}
+
+.cause {
+  display: block;
+  margin: 4px 0;
+  padding-left: 6px;
+  border-left: 3px solid var(--broken);
+  color: var(--vp-c-text-1);
+  overflow-wrap: anywhere;
 }
 
 li.now {

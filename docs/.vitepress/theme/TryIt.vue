@@ -4,6 +4,7 @@ import { formatCheckCommand } from '../../../src/runs/check-spec.ts';
 import { type Experiment, experiments } from '../site/experiments.ts';
 import { data } from '../site/findings.data.ts';
 import CheckRun from './CheckRun.vue';
+import { findKeptAnswer } from './left-check.ts';
 
 /** An experiment of the reading: check it, take a rule away, put it back. */
 const {
@@ -19,7 +20,10 @@ const {
 }>();
 
 const experiment = computed<Experiment>(() => experiments[name]);
-const isBroken = ref(experiment.value.broken !== undefined && !whole);
+const { broken } = experiment.value;
+const isBroken = ref(
+  broken !== undefined && (!whole || findKeptAnswer(formatCheckCommand(broken)) !== undefined),
+);
 const question = computed(() => (isBroken.value ? experiment.value.broken : experiment.value.whole));
 const recorded = computed(() => data[name]?.[isBroken.value ? 'broken' : 'whole']);
 </script>

@@ -2,12 +2,17 @@
 import { onContentUpdated } from 'vitepress';
 import { onBeforeUnmount, onMounted } from 'vue';
 
+/** Opens every fold around an element. */
+export function unfold(element: Element): void {
+  for (let fold = element.closest('details'); fold; fold = fold.parentElement?.closest('details') ?? null)
+    fold.open = true;
+}
+
 function unfoldTarget(): void {
   // The ids of headings need no decoding, and the explorer's addresses may not be decodable.
   const target = document.getElementById(location.hash.slice(1));
   if (!target?.closest('details:not([open])')) return;
-  for (let fold = target.closest('details'); fold; fold = fold.parentElement?.closest('details') ?? null)
-    fold.open = true;
+  unfold(target);
   target.scrollIntoView();
 }
 
