@@ -11,6 +11,22 @@ import { SystemError } from './system/system-error.ts';
 /** A larger search is repeated only for the goals that the option `goals` names. */
 const MAX_STATES_FOR_EXAMPLES = 10_000;
 
+/** The reductions, limits and resources of a check. Its selections, checkpoints and hooks concern only the main search. */
+const SHARED_OPTIONS: readonly (keyof InternalCheckOptions)[] = [
+  'symmetry',
+  'passive',
+  'reduce',
+  'maxStates',
+  'timeLimit',
+  'handlerTimeout',
+  'maxMemory',
+  'peakMemory',
+  'spill',
+  'workers',
+  'signal',
+  'onProgress',
+];
+
 /** Returns a property that is violated where a coverage goal is reached. */
 export function goalAsProperty<S, M extends Envelope, E>(goal: CoverageGoal<S, M, E>): Property<S, M, E> {
   const { name, statement, state } = goal;
@@ -56,8 +72,13 @@ export async function withGoalRuns<S, M extends Envelope, E>(
   const report = await runCheck();
   const isSmall = report.distinctStates <= MAX_STATES_FOR_EXAMPLES;
   const wanted = options.goals ?? (isSmall ? listExampleGoals(system) : []);
-  const { checkpoints: _checkpoints, resume, properties: _properties, enough: _enough, ...shared } = options;
-  const goalOptions = { ...shared, since, ...(resume && { symmetry: report.symmetry !== undefined }) };
+  const shared = Object.entries(options).filter(([name]) => SHARED_OPTIONS.some((each) => each === name));
+  // A resumed check takes its symmetry from the checkpoint.
+  const goalOptions = {
+    ...Object.fromEntries(shared),
+    since,
+    ...(options.resume && { symmetry: report.symmetry !== undefined }),
+  };
   const addRun = async (row: Report['reached'][number]) => {
     const goal = coverageGoals.find(({ name }) => name === row.name);
     // A goal with `extra` steps is reached only some steps after the state that it describes.
