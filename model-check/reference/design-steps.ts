@@ -1,7 +1,7 @@
 /** The steps of the reference checker that only designs have, and Paxos does not: actions, and the faults of links. */
 
 import type { ActionWay, Actor, Envelope, Local, System } from '../system/system.ts';
-import { findLink, indexOfMessage, isOrdered, linkOf } from './links.ts';
+import { findLink, indexOfMessage, isOrdered, linkOf, toLink } from './links.ts';
 import { canonicalText, deepCopy, type ReferenceState } from './state.ts';
 import { localOf, type ReferenceStep, toLocalStep, toStep, toStepIfLinksHaveRoom } from './successor.ts';
 
@@ -60,7 +60,7 @@ export function listLinkFaults<S, M extends Envelope, E>(
   const enabled: ReferenceStep<S, M, E>[] = [];
   for (const { name, role } of system.actors) {
     for (const to of system.actors.map((actor) => actor.name)) {
-      const { state: breaks, sent } = linkOf(from, name, to) ?? { state: 0, sent: [] };
+      const { state: breaks, sent, isOrphaned } = linkOf(from, name, to) ?? toLink<M>(0, []);
       const addLoss = (details: object, after: Local<number, M>) => {
         const event = { type: 'break', to, ...details } as E;
         const before = localOf(from, name);
@@ -70,11 +70,11 @@ export function listLinkFaults<S, M extends Envelope, E>(
           }),
         );
       };
-      for (let lost = 1; breaks > 0 && lost <= sent.length; lost++)
-        addLoss({ lost }, { state: breaks - 1, sent: sent.slice(0, -lost) });
+      for (let lost = 1; (breaks > 0 || isOrphaned) && lost <= sent.length; lost++)
+        addLoss({ lost }, { state: isOrphaned ? breaks : breaks - 1, sent: sent.slice(0, -lost) });
       if (!findLink(system, name, to)?.lossy) continue;
       sent.forEach((dropped, index) => {
-        const after = { state: breaks, sent: sent.toSpliced(index, 1) };
+        const after = toLink(breaks, sent.toSpliced(index, 1), isOrphaned);
         if (isOrdered(system, name, to)) addLoss({ lost: 1, dropped, index }, after);
         else if (indexOfMessage(sent, dropped) === index) addLoss({ lost: 1, dropped }, after);
       });

@@ -2,7 +2,7 @@
 
 import { getOwn } from '../json/get-own.ts';
 import type { Envelope, LocalStep, System } from '../system/system.ts';
-import { canonicalText, type ReferenceState } from './state.ts';
+import { canonicalText, type ReferenceLink, type ReferenceState } from './state.ts';
 
 type Links<M> = NonNullable<ReferenceState<unknown, M>['links']>;
 
@@ -20,6 +20,10 @@ export const isOrdered = (system: Pick<System, 'links'>, from: string, to: strin
 export const indexOfMessage = <M>(messages: readonly M[], message: M) =>
   messages.map(canonicalText).indexOf(canonicalText(message));
 
+/** An empty link has no orphans. */
+export const toLink = <M>(state: number, sent: readonly M[], isOrphaned = false): ReferenceLink<M> =>
+  isOrphaned && sent.length > 0 ? { state, sent, isOrphaned } : { state, sent };
+
 /**
  * Returns the links after a step: the received message leaves its link, then the sent messages are queued.
  */
@@ -34,7 +38,7 @@ export function linksAfter<S, M extends Envelope, E>(
     if (!link) return;
     const sent = update(link.sent);
     if (!isOrdered(system, from, to)) sent.sort((a, b) => (canonicalText(a) < canonicalText(b) ? -1 : 1));
-    after[`${from}->${to}`] = { ...link, sent };
+    after[`${from}->${to}`] = toLink(link.state, sent, link.isOrphaned && sent.length < link.sent.length);
   };
   const { type, message } = event as { type?: unknown; message: M };
   if (type === 'receive')
@@ -45,8 +49,8 @@ export function linksAfter<S, M extends Envelope, E>(
 }
 
 /**
- * Returns the links after a group has crashed. Messages in transit to the group are lost, and each link
- * between the group and another actor may break one more time.
+ * Returns the links after a group has crashed. Messages in transit to the group are lost, and each link from
+ * another actor to the group may break one more time. Messages in transit from the group become orphans.
  */
 export function linksAfterCrash<S, M extends Envelope, E>(
   system: System<S, M, E>,
@@ -59,8 +63,9 @@ export function linksAfterCrash<S, M extends Envelope, E>(
     for (const { name: to } of actors) {
       const link = getOwn(links, `${from}->${to}`);
       if (!link || !isOrdered(system, from, to)) continue;
-      const state = link.state + (group.includes(from) === group.includes(to) ? 0 : 1);
-      after[`${from}->${to}`] = { state, sent: group.includes(to) ? [] : link.sent };
+      if (group.includes(to))
+        after[`${from}->${to}`] = toLink(link.state + (group.includes(from) ? 0 : 1), []);
+      else if (group.includes(from)) after[`${from}->${to}`] = toLink(link.state, link.sent, true);
     }
   return after;
 }

@@ -18,6 +18,12 @@ export interface ReferenceActor<S, M> extends Local<S, M> {
   readonly unsynced?: S;
 }
 
+/** A link in the reference checker. `sent` holds the messages in transit, and `state` counts the breaks that are left. */
+export interface ReferenceLink<M> extends Local<number, M> {
+  /** Whether the sender has crashed since it sent the messages in transit, which allows a break that is not counted. */
+  readonly isOrphaned?: true;
+}
+
 /** A global state, as the reference checker represents it. */
 export interface ReferenceState<S, M> {
   /** The local state of each actor, keyed by name. */
@@ -30,7 +36,7 @@ export interface ReferenceState<S, M> {
    * The ordered links, keyed by `from->to`, if the system has any. `sent` holds the messages in transit, and
    * `state` is the number of times that the link may still break.
    */
-  readonly links?: Readonly<Record<string, Local<number, M>>>;
+  readonly links?: Readonly<Record<string, ReferenceLink<M>>>;
 }
 
 /** Returns the canonical JSON text of a value. This is an independent implementation of `canonical`. */

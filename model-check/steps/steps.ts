@@ -11,7 +11,7 @@ import type { Break, Crash, Envelope, JointStep, System } from '../system/system
 import { SystemError } from '../system/system-error.ts';
 import type { DeliveryTables } from '../tables/channel.ts';
 import type { LiveChannel } from '../tables/live-channel.ts';
-import { listReceivable, type OrderedLink } from '../tables/ordered-link.ts';
+import { countBreakable, listReceivable, type OrderedLink } from '../tables/ordered-link.ts';
 import type { Tabulation } from '../tables/tabulation.ts';
 import type { ViewTable } from '../tables/view.ts';
 import { Actions } from './actions.ts';
@@ -304,18 +304,13 @@ export class Steps<S, M extends Envelope, E> implements FinderTables {
       table.addView(({ sent }) => listReceivable(table.link, sent)),
       (actor, local, messages) => tabulation.buildLinkDeliveryList(actor, local, messages as M[]),
     );
-    // The sender takes the step in which the link breaks. A link's `state` is the number of breaks that it
-    // has left. The view is the number of messages that a break can lose: those in transit, or 0 if no break
-    // is left.
-    addLinkSource(
-      from,
-      table.addView(({ state, sent }) => ((state as number) > 0 ? sent.length : 0)),
-      (actor, local, maxLost) =>
-        tabulation.buildBreakList(
-          actor,
-          local,
-          Array.from({ length: maxLost as number }, (_, index) => ({ type: 'break', to, lost: index + 1 })),
-        ),
+    // The sender takes the step in which the link breaks.
+    addLinkSource(from, table.addView(countBreakable), (actor, local, maxLost) =>
+      tabulation.buildBreakList(
+        actor,
+        local,
+        Array.from({ length: maxLost as number }, (_, index) => ({ type: 'break', to, lost: index + 1 })),
+      ),
     );
     if (!lossy) return;
     const toLoss = (dropped: M, index: number): Break => ({

@@ -28,10 +28,17 @@ interface LinkChange<M> {
   readonly queued: readonly M[];
   /** The change in the number of times that the link may still break. */
   readonly breaks: number;
+  /** Whether only the sender crashes. */
+  readonly orphans?: true;
   /** A message of which one copy leaves an unordered link, because it is received or lost. */
   readonly removed?: M;
   /** The position of the message that an ordered lossy link loses. */
   readonly removedIndex?: number;
+}
+
+interface LinkRecord<M> extends Local<number, M> {
+  /** Whether the sender has crashed since it sent the messages in transit, which allows a break that is not counted. */
+  readonly isOrphaned?: true;
 }
 
 const NO_CHANGE: LinkChange<never> = { received: 0, lost: 0, queued: [], breaks: 0 };
@@ -64,8 +71,8 @@ export class OrderedLink<S, M extends Envelope, E> extends ObserverTable<S, M, E
 
   /** Returns the id of the record that holds the renamed messages of a record of another link. */
   internRenamed(source: OrderedLink<S, M, E>, record: number, rename: (message: M) => M): number {
-    const { state, sent } = source.localOf(source.records.values[record]);
-    return this.internRecord({ state, sent: arrangeMessages(this.link, sent.map(rename)) });
+    const local = source.localOf(source.records.values[record]);
+    return this.internRecord({ ...local, sent: arrangeMessages(this.link, local.sent.map(rename)) });
   }
 
   /** Returns whether a transition would put more messages into the link than its capacity allows. */
@@ -82,6 +89,12 @@ function arrangeMessages<M>({ ordered = true }: Link, messages: readonly M[]): r
   return ordered ? messages : messages.toSorted((a, b) => (canonical(a) < canonical(b) ? -1 : 1));
 }
 
+/** Returns the number of messages that a break can lose, or 0 if the link cannot break. */
+export function countBreakable(record: Local<unknown, unknown>): number {
+  const { state: breaks, sent, isOrphaned } = record as LinkRecord<unknown>;
+  return breaks > 0 || isOrphaned ? sent.length : 0;
+}
+
 /** Returns the distinct messages that can be received next: the first of an ordered link, or else all. */
 export function listReceivable<M>({ ordered = true }: Link, messages: readonly M[]): readonly M[] {
   if (ordered) return messages.slice(0, 1);
@@ -95,13 +108,19 @@ function createLinkObserver<S, M extends Envelope, E>(link: Link): Observer<S, M
     initial: { state: breaks, sent: [] },
     label: (step) => changeByStep(step, link),
     observe: (record, label) => {
-      const { state, sent } = record as Local<number, M>;
+      const { state, sent, isOrphaned } = record as LinkRecord<M>;
       const change = label as LinkChange<M>;
       const remaining = sent.slice(change.received, Math.max(0, sent.length - change.lost));
       const removedIndex =
         change.removedIndex ?? remaining.findIndex((message) => isSameJson(message, change.removed));
       if (removedIndex !== -1) remaining.splice(removedIndex, 1);
-      return { state: state + change.breaks, sent: arrangeMessages(link, [...remaining, ...change.queued]) };
+      const isBreak = change.lost > 0;
+      const hasOnlyOrphans = change.orphans || (isOrphaned && !isBreak && change.queued.length === 0);
+      return {
+        state: isBreak && isOrphaned ? state : state + change.breaks,
+        sent: arrangeMessages(link, [...remaining, ...change.queued]),
+        ...(hasOnlyOrphans && remaining.length > 0 && { isOrphaned: true }),
+      };
     },
   };
 }
@@ -135,8 +154,7 @@ function changeByStep<S, M extends Envelope, E>(
 }
 
 /**
- * Returns the effect of one actor's crash on the link. If the receiver crashes, all messages in transit are
- * dropped. If only one end crashes, the link may break one more time. If both ends crash together, only the
+ * Returns the effect of one actor's crash on the link (see `Link`). If both ends crash together, only the
  * receiver's local step has an effect, so that the crash is applied once.
  */
 function changeByCrash(
@@ -147,12 +165,9 @@ function changeByCrash(
 ): LinkChange<never> | undefined {
   const receiverCrashes = group.includes(to);
   if (actor !== (receiverCrashes ? to : from)) return undefined;
-  return {
-    ...NO_CHANGE,
-    // Removing all messages from the front empties the link.
-    received: receiverCrashes ? ALL_MESSAGES : 0,
-    breaks: receiverCrashes && group.includes(from) ? 0 : 1,
-  };
+  if (!receiverCrashes) return { ...NO_CHANGE, orphans: true };
+  // Removing all messages from the front empties the link.
+  return { ...NO_CHANGE, received: ALL_MESSAGES, breaks: group.includes(from) ? 0 : 1 };
 }
 
 /** Creates the tables for the ordered links of a system. They come first in the list of observers. */

@@ -58,7 +58,7 @@ test('the random systems include several initial states, actions, link breaks, c
   expect(share(({ initials }) => initials.length > 1)).toBeGreaterThan(0.2);
   expect(takes(({ event }) => event.type === 'action')).toBeGreaterThan(0.4);
   expect(takes(({ event }) => event.way === 2)).toBeGreaterThan(0.1);
-  expect(takes(({ event }) => event.type === 'break')).toBeGreaterThan(0.05);
+  expect(takes(({ event }) => event.type === 'break')).toBeGreaterThan(0.04);
   expect(takes(({ event }, { links }) => links && event.type === 'crash')).toBeGreaterThan(0.1);
   expect(share(({ observers }) => observers.some(hasQueue))).toBeGreaterThan(0.1);
 });

@@ -26,7 +26,7 @@ const RESTART_PHRASES: Readonly<Record<Restarts, string>> = {
 };
 
 const CRASH_RESETS_LINKS =
-  'on ordered links, a crash loses all messages in transit to the actor, and lets each of its links break once more';
+  'on ordered links, a crash loses all messages in transit to the actor, may lose the last messages from it, and lets each link to it break once more';
 
 /** Describes what the declaration allows. Random walks report these lines. */
 export function describeDeclaration(parts: ProtocolParts): string[] {

@@ -45,6 +45,8 @@ interface State {
   /** The copies in transit on each link, oldest first. */
   queues: number[][];
   breaksLeft: number[];
+  /** Whether the sender of each link has crashed, and has not sent on that link since. */
+  hasCrashed: boolean[];
 }
 
 /** A step from some state. Its events are strings such as `take alice: work`, `send 0` and `deliver 0`. */
@@ -88,13 +90,14 @@ function listCopies({ messages, links, fairness: { delivery } }: DesignData): Co
   }));
 }
 
-function cloneState({ actors, crashesLeft, owed, queues, breaksLeft }: State): State {
+function cloneState({ actors, crashesLeft, owed, queues, breaksLeft, hasCrashed }: State): State {
   return {
     actors: [...actors],
     crashesLeft,
     owed: [...owed],
     queues: queues.map((queue) => [...queue]),
     breaksLeft: [...breaksLeft],
+    hasCrashed: [...hasCrashed],
   };
 }
 
@@ -120,6 +123,7 @@ class Interpreter {
       owed: this.copies.map(() => null),
       queues: this.copies.map(() => []),
       breaksLeft: this.copies.map(() => 0),
+      hasCrashed: this.copies.map(() => false),
     }));
   }
 
@@ -144,6 +148,7 @@ class Interpreter {
           const queue = itemAt(next.queues, link);
           if (queue.push(id) > links.capacity) return;
           if (!links.ordered) queue.sort();
+          next.hasCrashed[link] = false;
         } else {
           const limit = this.overflow === 'forgive' ? MAX_OWED : FOREVER;
           next.owed[id] = delivery === 'reliable' ? Math.min((next.owed[id] ?? 0) + 1, limit) : 0;
@@ -184,7 +189,8 @@ class Interpreter {
       if (this.design.links?.ordered)
         for (const { from, to, link } of this.copies) {
           if (to === actor) next.queues[link] = [];
-          if (to === actor || from === actor) next.breaksLeft[link] = itemAt(state.breaksLeft, link) + 1;
+          if (to === actor) next.breaksLeft[link] = itemAt(state.breaksLeft, link) + 1;
+          else if (from === actor) next.hasCrashed[link] = true;
         }
       yield { next, events: [] };
     }
@@ -220,9 +226,10 @@ class Interpreter {
         // A run that loses a reliable message is not fair, so the search needs no such edge.
         if (links?.lossy && copy.delivery !== 'reliable') yield { next: without, events: [`lose ${id}`] };
         const breaksLeft = itemAt(state.breaksLeft, link);
-        if (breaksLeft > 0) {
+        if (breaksLeft > 0 || state.hasCrashed[link]) {
           const next = cloneState(state);
-          next.breaksLeft[link] = breaksLeft - 1;
+          if (!state.hasCrashed[link]) next.breaksLeft[link] = breaksLeft - 1;
+          next.hasCrashed[link] = false;
           const lost = itemAt(next.queues, link).splice(position);
           yield { next, events: lost.map((lostId) => `lose ${lostId}`) };
         }

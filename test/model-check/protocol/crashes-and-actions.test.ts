@@ -132,6 +132,45 @@ describe('an action that sends', () => {
   });
 });
 
+describe('the crash of a sender on an ordered link', () => {
+  /** The sender sends `early` messages before its only crash, and the rest of three messages after it. */
+  async function canReceive(early: number, expected: number[]): Promise<boolean> {
+    const sender = actor('sender', {
+      state: { next: 0, hasRestarted: false },
+      steps: {
+        write(self, send) {
+          if (self.next < 3 && self.hasRestarted === self.next >= early)
+            send('receiver', { type: 'data', number: self.next++ });
+        },
+      },
+      crash: (self) => (self.hasRestarted = true),
+    });
+    const receiver = actor('receiver', {
+      state: { got: [] as number[] },
+      receive: { data: (self, { number }: Any) => self.got.push(number) },
+    });
+    const properties = [always('other', [receiver], ({ got }) => got.join() !== expected.join())];
+    const design = system('tcp', { actors: [sender, receiver], links: 'ordered', crashes: 1, properties });
+    return (await searchSystem(design)).verdict === 'violated';
+  }
+
+  test('may lose the last messages that it has sent before', async () => {
+    expect([await canReceive(2, [0, 2]), await canReceive(2, [2]), await canReceive(2, [1])]).toEqual([
+      true,
+      true,
+      false,
+    ]);
+  });
+
+  test('loses no message that it sends afterwards', async () => {
+    expect([await canReceive(0, [1]), await canReceive(1, [0, 2]), await canReceive(1, [2])]).toEqual([
+      false,
+      false,
+      false,
+    ]);
+  });
+});
+
 describe('operations that end in one action', () => {
   const register: SequentialModel<Any, unknown> = {
     state: { value: 0 },
