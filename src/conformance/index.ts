@@ -14,7 +14,6 @@ export { type CallOptions, DEFAULT_CALL_LIMITS, type Status } from './programs/l
 export type { SampleResult } from './programs/plan/report.ts';
 export { type Extent, formatBounds, type SearchScope, withRemarks } from './programs/plan/scope.ts';
 export { filterProgramActors } from './programs/program.ts';
-export { LONGER_OPERATIONS } from './programs/protocol.ts';
 export type { Replay, SavedViolation } from './programs/replay.ts';
 export type { ExternalRole } from './programs/role.ts';
 export { CHANGED_RESPONSE } from './programs/show.ts';

@@ -1,6 +1,6 @@
 /** Formats the results of the roles of a port. */
 import type { Report } from '../../model-check/internal.ts';
-import { type Extent, formatBounds, LONGER_OPERATIONS, type SearchScope } from '../conformance/index.ts';
+import { type Extent, formatBounds, type SearchScope } from '../conformance/index.ts';
 import { formatCount, formatList } from '../support/words.ts';
 import { colors } from './colors.ts';
 import type { AnyReport } from './rows.ts';
@@ -83,10 +83,6 @@ export function formatCompleteness(report: AnyReport): string[] {
   if (report.verdict !== 'holds' || rows.length < ROLES_OF_A_SYSTEM) return [];
   if (rows.some(({ missingRules }) => !missingRules)) return [];
   const original = report.system === 'paxos' ? 'single-decree Paxos' : 'the plain roles';
-  if (rows.some(({ missingRules }) => missingRules?.includes(LONGER_OPERATIONS)))
-    return [
-      `The program lacks rules of ${original}. Its replica is safe only with operations of one letter.`,
-    ];
   return rows.some(({ missingRules }) => missingRules?.length)
     ? [`The program lacks rules of ${original}. Safety does not depend on those rules.`]
     : [`The program has every rule of ${original}.`];

@@ -1,10 +1,9 @@
 /** Programs, or roles in this process, that play some roles of Paxos or Multi-Paxos. */
 import { MultiPaxosConfiguration, PaxosConfiguration } from '../../../spec/index.ts';
 import { uniqueBy, withoutUndefined } from '../../support/collections.ts';
-import { createScenario } from '../paxos/plan.ts';
 import { type PortOptions, planPort, planRoles, withDefaultLearners } from '../paxos/port.ts';
 import { replayRoles } from '../paxos/replay.ts';
-import type { PaxosPrograms } from '../paxos/scenario.ts';
+import { createScenario, type PaxosPrograms } from '../paxos/scenario.ts';
 import type { Setup } from '../paxos/setup/setup.ts';
 import { type RoleCommands, withStartedRoles } from '../paxos/startup.ts';
 import { createPaxosPart } from '../paxos/suite.ts';

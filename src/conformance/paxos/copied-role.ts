@@ -6,10 +6,11 @@ import { parse } from '../../../spec/parse.ts';
 import { fire, type Identity, type Role, restart } from '../../../spec/role.ts';
 import { describeThrownValue } from '../../support/input-error.ts';
 import type { AnyEvent } from '../programs/local-state.ts';
-import { type AnyRoleFunctions, BadResult } from './in-process.ts';
+import type { InputLimits } from '../programs/protocol.ts';
+import { type AnyRoleFunctions, BadResult, readLimits } from './in-process.ts';
 import { FEATURE_BY_INPUT } from './walks/features.ts';
 
-export type CopiedRole = Role<Identity, object, unknown, unknown> & Pick<AnyRoleFunctions, 'maxInteger'>;
+export type CopiedRole = Role<Identity, object, unknown, unknown> & InputLimits;
 
 export interface CopiedRoleOptions {
   /** Whether the rules get a parsed copy of the state, as in `transition`, instead of the state itself, as in `fire`. */
@@ -49,7 +50,7 @@ export function toFunctions(
     return mayRejectType;
   }
   return {
-    maxInteger: role.maxInteger,
+    ...readLimits(role),
     initial: () => validateState(role.initial),
     step(self, state, event) {
       const election = self.role === 'leader' && self.peers ? { peers: self.peers, backOff: 0 } : undefined;

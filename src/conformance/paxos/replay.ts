@@ -17,8 +17,8 @@ import {
 } from '../programs/replay.ts';
 import { withPrograms } from '../programs/system.ts';
 import { replayLargeRun } from './large-runs.ts';
-import { createScenario } from './plan.ts';
-import { findMaxInteger } from './setup/max-integer.ts';
+import { createScenario } from './scenario.ts';
+import { findLimits } from './setup/input-limits.ts';
 import { withAnyValue } from './setup/setup.ts';
 import { type RoleCommands, withStartedRoles } from './startup.ts';
 import { toCluster } from './walks/cluster.ts';
@@ -89,11 +89,9 @@ export async function replayRoles(
   }
 
   // A report does not say under which labels the search has found its run.
-  const maxInteger = await withStartedRoles(setup, commands, callOptions, async (roles) =>
-    findMaxInteger(roles),
-  );
+  const limits = await withStartedRoles(setup, commands, callOptions, async (roles) => findLimits(roles));
   const relabelled = setup
-    .relabelledSetups('proposer' in commands || 'leader' in commands, maxInteger)
+    .relabelledSetups('proposer' in commands || 'leader' in commands, limits)
     .filter((each) =>
       counterexample.steps.every(({ actor }) => each.system.actors.some(({ name }) => name === actor)),
     );

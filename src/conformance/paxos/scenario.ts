@@ -1,7 +1,11 @@
+import type { MultiPaxosConfiguration, PaxosConfiguration } from '../../../spec/index.ts';
 import type { Mutant } from '../../../spec/mutants/index.ts';
 import type { ProgramsUnderTest } from '../programs/plan/stage.ts';
-import type { Setup } from './setup/setup.ts';
+import { createLogSetup, createPaxosSetup, type Setup } from './setup/setup.ts';
 import type { RoleCommands } from './startup.ts';
+import type { ClusterOptions } from './walks/cluster.ts';
+
+export type Configuration = PaxosConfiguration | MultiPaxosConfiguration;
 
 /** One configuration of Paxos or Multi-Paxos in which programs are checked. */
 export interface Scenario {
@@ -15,17 +19,15 @@ export interface Scenario {
   readonly mutant?: Mutant;
   /** The only properties to check, as far as they apply. */
   readonly properties?: readonly string[];
-  /** Whether the cluster is not the one that the user has fixed, so that a program may refuse to work in it. */
-  readonly isOptional?: boolean;
-  /** Whether an optional scenario still has all that the user has fixed, so that a refusal gets a warning. */
-  readonly keepsFixedBounds?: boolean;
-  /** Whether the search looks for a ballot that is used again after an outdated nack. Such a search has a fallback. */
-  readonly isNackSearch?: boolean;
-  /**
-   * The only acceptors that each proposer reaches. A scenario with this field is a *fallback*: it has the user's
-   * acceptors, and is searched if the programs do not work with a single acceptor.
-   */
+  /** What the user has fixed, which the searches under other labels must keep too. */
+  readonly within?: ClusterOptions;
+  /** The only acceptors that each of these proposers reaches. A proposer that reaches none starts no ballot. */
   readonly reach?: Readonly<Record<string, readonly string[]>>;
+}
+
+export function createScenario(configuration: Configuration): Scenario {
+  const setup = 'leaders' in configuration ? createLogSetup(configuration) : createPaxosSetup(configuration);
+  return { configuration, setup };
 }
 
 /** After a nack, a correct proposer's next round need not correspond to its next round under other labels. */

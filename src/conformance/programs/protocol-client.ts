@@ -27,6 +27,9 @@ import { LOGGING_HINT, withQuotedStderr } from './stderr.ts';
 /** Follows the description of a line that begins like a response, but is not JSON. */
 const ESCAPING_HINT = 'write each response on one line, and escape its strings as JSON';
 
+/** The fields of the response to `hello` that only the check of Paxos roles obeys. */
+const PAXOS_FIELDS = ['features', 'needsProposers', 'maxValueBytes', 'noNulInValues', 'fixedNames'] as const;
+
 /**
  * Thrown when a program misbehaves. The message has no subject ("does not respond within ..."), so that the
  * caller can put the actor and the call in front of it.
@@ -121,8 +124,9 @@ export class ResponseReader {
     const capability = [...SERVER_CAPABILITIES, 'quorums' as const].find((name) => hello[name]);
     if (this.role !== 'server' && capability)
       throw new ProgramError('malformed', `announces ${capability}, but is no Raft server`);
-    if (!usesBuiltInMessages(this.role) && (hello.features || hello.needsProposers))
-      throw new ProgramError('malformed', 'announces features or needsProposers, but is no role of Paxos');
+    const ofPaxos = PAXOS_FIELDS.find((name) => hello[name]);
+    if (!usesBuiltInMessages(this.role) && ofPaxos)
+      throw new ProgramError('malformed', `announces ${ofPaxos}, but is no role of Paxos`);
     this.helloResponse = hello;
   }
 

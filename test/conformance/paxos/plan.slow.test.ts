@@ -51,16 +51,18 @@ test.each(budget({ ci: ['leader/begins-with-no-op'], night: [...correct, ...HARM
   },
 );
 
-test.each([{ election: 'asynchronous' }, { reconfigure: 'a2', replicas: 1 }])(
-  '%j keeps the small searches, which a program may refuse',
-  (bounds) => {
-    const listFurther = (given: object) =>
-      planCheck(MultiPaxosConfiguration.parse(given), { leader: './leader' }).further;
-    expect(listFurther(bounds)).toMatchObject(
-      listFurther({}).map(({ configuration }) => ({ configuration, isOptional: true })),
-    );
-  },
-);
+test.each([
+  [{ election: 'asynchronous' }, 'peers'],
+  [{ reconfigure: 'a2', replicas: 1 }, 'changesAfter'],
+])('%j keeps the small searches, whose leaders have the field %s', (bounds, field) => {
+  const listFurther = (given: object) =>
+    planCheck(MultiPaxosConfiguration.parse(given), { leader: './leader' }).further;
+  const further = listFurther(bounds);
+  expect(further).toMatchObject(listFurther({}).map(({ configuration }) => ({ configuration })));
+  const setups = further.flatMap(({ setup }) => [setup, ...setup.relabelledSetups(true)]);
+  const leaders = setups.flatMap(({ selves }) => selves.filter(({ role }) => role === 'leader'));
+  expect(new Set(leaders.map((self) => field in self))).toEqual(new Set([true]));
+});
 
 test('a bound keeps the crashes, and the random walk can be drawn and exported', python, async () => {
   const [diagram = '', vector = ''] = ['run.mmd', 'wrong.jsonl'].map((name) => join(temporaryFolder(), name));

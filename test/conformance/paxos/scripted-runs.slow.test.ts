@@ -57,9 +57,9 @@ describe.each(['paxos', 'multi-paxos'])('an acceptor of %s', (system) => {
 });
 
 describe.each([
-  ['at 255 characters', (text: string) => text.slice(0, 255), 'values of over 255 characters'],
-  ['at U+0000', (text: string) => text.split('\0')[0]!, 'values with the character U+0000'],
-])('a value that is cut %s', (_name, cut, refused) => {
+  ['at 255 characters', (text: string) => text.slice(0, 255), { maxValueBytes: 255 }],
+  ['at U+0000', (text: string) => text.split('\0')[0]!, { noNulInValues: true }],
+])('a value that is cut %s', (_name, cut, limit) => {
   test.each([
     ['paxos', 'acceptor'],
     ['paxos', 'learner'],
@@ -88,11 +88,14 @@ describe.each([
       return text;
     });
 
-  test('may be refused at once, which the report says', async () => {
-    const { scope } = await check('paxos', 'acceptor', (role) => ({
-      step: (self: Any, state: Any, event: Any) => role.step(self, state, refuse(event)),
-    }));
-    expect(scope?.notChecked).toContain(`${refused}, which the program refuses`);
+  test('may be refused only by a role that declares its limit, which the report assumes', async () => {
+    const checkWith = (declared: object) =>
+      check('paxos', 'acceptor', (role) => ({
+        ...declared,
+        step: (self: Any, state: Any, event: Any) => role.step(self, state, refuse(event)),
+      }));
+    await expect(checkWith({})).rejects.toThrow(`as in ${JSON.stringify(limit).slice(1, -1)},`);
+    expect((await checkWith(limit)).scope?.assumed.join()).toContain(Object.keys(limit)[0]);
   });
 
   test('must not be refused only when it is read from the disk', async () => {

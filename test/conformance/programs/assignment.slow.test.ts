@@ -62,7 +62,7 @@ test('keeps the program of a named actor in a search that renames the actors', a
     ].join('\n'),
   );
   const acceptor = ['--acceptor', `a1=python3 ${comparesText}`];
-  const violated = await report('--acceptors=2', '--quick', ...acceptor);
+  const violated = await report('--acceptors=3', '--quick', ...acceptor);
   expect(violated.verdict).toBe('violated');
   expect(violated.counterexample?.steps.map(({ actor }) => actor)).toContain('a100');
   expect((await synod('replay', temporaryFile('run.json', violated), ...acceptor)).status).toBe(1);

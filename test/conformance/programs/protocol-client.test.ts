@@ -31,3 +31,8 @@ test.each(ExternalRoleName.options)('a program in the role %s may declare maxInt
   client.open();
   expect(client.hello.maxInteger).toBe(65_535);
 });
+
+test('only a role of Paxos may declare the limits that no other check obeys', () => {
+  for (const limit of [{ maxValueBytes: 255 }, { noNulInValues: true }, { fixedNames: true }])
+    expect(() => createClient('server', {}, limit).open()).toThrow('is no role of Paxos');
+});

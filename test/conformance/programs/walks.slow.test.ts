@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { PaxosConfiguration } from '../../../spec/index.ts';
-import { createScenario } from '../../../src/conformance/paxos/plan.ts';
+import { createScenario } from '../../../src/conformance/paxos/scenario.ts';
 import { withStartedRoles } from '../../../src/conformance/paxos/startup.ts';
 import { DEFAULT_CALL_LIMITS } from '../../../src/conformance/programs/limits.ts';
 import { withPrograms } from '../../../src/conformance/programs/system.ts';

@@ -86,7 +86,7 @@ function restartInLargeRounds(run: PortRun, [proposer = '']: readonly string[]):
 
 /** Decides commands with large numbers and awkward operations, and retries them before and after a restart. */
 function retryUnusualCommands(run: PortRun, [leader = '']: readonly string[]): void {
-  const { cluster, programs, awkwardText, maxInteger } = run.settings;
+  const { cluster, awkwardText, maxInteger } = run.settings;
   const client = WRITERS[0]!;
   const decide = (value: string) => {
     run.trigger(leader, { type: 'request', value });
@@ -114,13 +114,8 @@ function retryUnusualCommands(run: PortRun, [leader = '']: readonly string[]): v
   decide(first);
   if (awkwardText === undefined || run.ledger.lastNumberOf(client) === 0) return;
 
-  if ([...programs.values()].some(({ needsPlainOperations }) => needsPlainOperations)) {
-    // A replica stores an outdated command without applying it, so the disks are tested even with such a machine.
-    retryAcrossRestart(toAwkward(first, awkwardText));
-  } else {
-    retryAcrossRestart(toAwkward(nextCommand('z'), awkwardText));
-    for (const operation of AMBIGUOUS_OPERATIONS) retryAcrossRestart(nextCommand(operation));
-  }
+  retryAcrossRestart(toAwkward(nextCommand('z'), awkwardText));
+  for (const operation of AMBIGUOUS_OPERATIONS) retryAcrossRestart(nextCommand(operation));
   // The next ballot then asks the acceptors for all their votes.
   run.actors.get(leader)?.crash();
 }

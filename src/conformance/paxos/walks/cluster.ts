@@ -144,10 +144,17 @@ export function toCluster(selves: readonly Self[]): Cluster {
 }
 
 /** Returns options whose clusters resemble the given one. */
-export function toClusterOptions({ isLog, membership, learners, quorums, selves }: Cluster): ClusterOptions {
+export function toClusterOptions({
+  isLog,
+  membership,
+  proposers,
+  learners,
+  quorums,
+  selves,
+}: Cluster): ClusterOptions {
   return {
     isLog,
-    fixed: { acceptors: membership.acceptors.length, quorums },
+    fixed: { acceptors: membership.acceptors.length, proposers: proposers.length, quorums },
     learners: learners.length,
     hasElection: selves.some((self) => self.role === 'leader' && self.peers),
     hasChangesAfter: selves.some((self) => 'changesAfter' in self),

@@ -7,10 +7,11 @@ import {
   NUMBERS_PER_MOVE,
 } from '../../../../spec/verification/random/choices.ts';
 import { playMoves } from '../../../../spec/verification/random/run.ts';
+import type { InputLimits } from '../../programs/protocol.ts';
 import { ProgramError } from '../../programs/protocol-client.ts';
 import { WELL_BEHAVED_PROPERTY } from '../../programs/well-behaved.ts';
+import { findLimits } from '../setup/input-limits.ts';
 import { createLabelSets, relabel } from '../setup/labels.ts';
-import { findMaxInteger } from '../setup/max-integer.ts';
 import { AWKWARD_PARTS, AWKWARD_TEXTS } from './awkward.ts';
 import { ChangeMoves, TEXT_OF_A_CHANGE } from './change-moves.ts';
 import { type Cluster, type ClusterOptions, chooseCluster, chooseConnected, toCluster } from './cluster.ts';
@@ -27,12 +28,9 @@ export interface RunOptions extends ClusterOptions, Pick<RunSettings, 'propertie
   assignPrograms(cluster: Cluster): RunSettings['programs'];
   /** The index of this walk's set of labels, or undefined for the usual labels. */
   readonly labelSet?: number | undefined;
-  /** Replaces the limit that the programs have declared. */
-  readonly maxInteger?: number;
-  /** Whether some random walks have awkward values. */
-  readonly triesAwkwardValues?: boolean;
-  /** The runs of boundaries.ts, which come before the random ones, and their awkward text. */
-  readonly boundaries?: { readonly runs: readonly StagedRun[]; readonly awkwardText: string | undefined };
+  readonly limits?: InputLimits;
+  /** The runs of boundaries.ts, which come before the random ones. Without this field, no walk has awkward values. */
+  readonly boundaryRuns?: readonly StagedRun[];
 }
 
 export interface Played {
@@ -42,8 +40,8 @@ export interface Played {
 export interface Failure {
   readonly run: Pick<PortRun, 'steps' | 'settings' | 'recovery'>;
   readonly violation: Violation;
-  /** The largest number of the run, if the same walk does not fail with small numbers. */
-  readonly hugeNumber?: number;
+  /** Names the declaration that would rule out the input on which a program has failed. */
+  readonly advice?: string | undefined;
 }
 
 /** Little happens in single-decree Paxos once a value is chosen, so its runs are shorter. */
@@ -67,17 +65,17 @@ export class NumberedRun {
 
   constructor(seed: number, number: number, options: RunOptions) {
     const random = new RandomStream(seed, number);
-    const { runs: boundaryRuns = [], awkwardText: boundaryText } = options.boundaries ?? {};
+    const { boundaryRuns = [] } = options;
     const stagedRuns = options.isLog ? [...STAGED_RUNS, ...boundaryRuns] : boundaryRuns;
     this.staged = options.servers || options.spares ? undefined : stagedRuns[number];
     this.isBoundaryRun = this.staged !== undefined && boundaryRuns.includes(this.staged);
-    const isAwkward = options.triesAwkwardValues && number % RUNS_PER_AWKWARD_RUN === 3;
+    const isAwkward = options.boundaryRuns && number % RUNS_PER_AWKWARD_RUN === 3;
     const drawMove = () =>
       Array.from({ length: NUMBERS_PER_MOVE }, () => (this.staged ? 0 : random.nextIntBelow(NUMBER_LIMIT)));
     const fixed = { ...(this.staged && { window: this.staged.window }), ...options.fixed };
     const usual = chooseCluster(new Choices(drawMove()), { ...options, fixed });
     this.settings = {
-      ...settle(usual, options.assignPrograms(usual), options.labelSet, options.maxInteger),
+      ...settle(usual, options.assignPrograms(usual), options.labelSet, options.limits),
       properties: options.properties,
       hasCrashes: options.fixed.crashes !== 0,
       hasNacks: options.fixed.nacks ?? (this.isBoundaryRun || random.nextChance(0.75)),
@@ -85,7 +83,7 @@ export class NumberedRun {
         awkwardText: AWKWARD_TEXTS[Math.floor(number / RUNS_PER_AWKWARD_RUN) % AWKWARD_TEXTS.length],
       }),
       ...(isAwkward && options.spares && { awkwardText: TEXT_OF_A_CHANGE }),
-      ...(this.isBoundaryRun && { awkwardText: boundaryText }),
+      ...(this.isBoundaryRun && { awkwardText: AWKWARD_TEXTS[0] }),
     };
     this.allowsAnyValue = options.learners === 0;
     this.actionChoices = drawMove();
@@ -217,12 +215,13 @@ export function settle(
   usual: Cluster,
   programs: RunSettings['programs'],
   labelSet: number | undefined,
-  maxInteger = findMaxInteger([...programs.values()]),
+  limits = findLimits([...programs.values()]),
 ): Pick<RunSettings, 'cluster' | 'programs' | 'labels' | 'origin' | 'maxInteger'> {
+  const { maxInteger = Infinity } = limits;
   const labels =
     labelSet === undefined
       ? undefined
-      : createLabelSets({ ...usual, values: [], highestRound: 1 }, false, maxInteger)[labelSet];
+      : createLabelSets({ ...usual, values: [], highestRound: 1 }, false, limits)[labelSet];
   const origin = { selves: usual.selves, ...(labels && { labelSet }) } as unknown as RunSettings['origin'];
   if (!labels) return { cluster: usual, programs, origin, maxInteger };
   return {

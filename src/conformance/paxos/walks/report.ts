@@ -4,7 +4,7 @@ import { inferRule } from '../../programs/infer-rule.ts';
 import type { OpaqueSystem } from '../../programs/local-state.ts';
 import type { SampledViolation } from '../../programs/plan/stage.ts';
 import { WELL_BEHAVED } from '../../programs/well-behaved.ts';
-import { withAdviceOnNumber } from '../setup/max-integer.ts';
+import { withAdvice } from '../setup/input-limits.ts';
 import { isStagedNack } from './boundaries.ts';
 import { STATEMENTS } from './breach.ts';
 import { describeCause } from './cause.ts';
@@ -25,7 +25,7 @@ export const listRunProperties = (isLog: boolean) =>
 export function toCounterexample({
   run: { steps, settings, recovery },
   violation,
-  hugeNumber,
+  advice,
 }: Failure): Counterexample {
   const { property, facts } = violation.breach;
   const { statement } = listRunProperties(true).find(({ name }) => name === property) ?? WELL_BEHAVED;
@@ -46,7 +46,7 @@ export function toCounterexample({
       property === PROGRESS_PROPERTY && {
         recovery: { connected: [...recovery.connected], start: recovery.after + 1, repeatsFrom: length + 1 },
       }),
-    facts: hugeNumber ? withAdviceOnNumber(explained, hugeNumber) : explained,
+    facts: withAdvice(explained, advice),
   };
 }
 

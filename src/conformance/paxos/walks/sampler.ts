@@ -1,12 +1,13 @@
 /** Takes the random walks up to the first failure. The work is counted in calls, so every machine gets the same result. */
 import { Sampling, type Warning } from '../../../../model-check/internal.ts';
+import { numberedNames } from '../../../../spec/model/configuration.ts';
 import { withoutUndefined } from '../../../support/collections.ts';
 import type { LargeRuns } from '../../programs/plan/scope.ts';
 import type { ProgramsUnderTest } from '../../programs/plan/stage.ts';
-import { LOWEST_MAX_INTEGER } from '../../programs/protocol.ts';
+import type { InputLimits } from '../../programs/protocol.ts';
 import type { ConformanceStopReason } from '../../programs/stop-reason.ts';
+import { findAdvice } from '../setup/input-limits.ts';
 import { EQUAL_ROUNDS_SET } from '../setup/labels.ts';
-import { findHugeNumber } from '../setup/max-integer.ts';
 import { hasUnsafeAsk, listExercised, NO_RUNS, withRun } from './coverage.ts';
 import { type Failure, NumberedRun, type RunOptions, withoutInnocentRestarts } from './numbered-run.ts';
 import { LONG_OUTAGE, type Outage, playOutage, SHORT_OUTAGES } from './outage.ts';
@@ -14,8 +15,7 @@ import { toStopReason } from './players.ts';
 import type { Processes } from './processes.ts';
 import { toCounterexample } from './report.ts';
 import type { PortRun } from './run.ts';
-import { isRefusal, listScripts, playScript, type Script } from './scripted-runs.ts';
-import { findSpares, type Spares } from './spares.ts';
+import { listScripts, playScript, type Script } from './scripted-runs.ts';
 
 /** Limits the work of Synod's own roles, if a program plays few actors. */
 const MAX_RUNS = 1200;
@@ -31,6 +31,8 @@ const SERVER_SHARE = 0.1;
 const EQUAL_ROUNDS_SHARE = 0.5;
 /** A user who asks for fewer runs wants a short check. */
 const MIN_RUNS_WITH_LONG_OUTAGE = 100;
+/** With one initial acceptor, these spares allow for sets of up to five. */
+const SPARE_COUNT = 4;
 
 export interface Budget {
   readonly calls: number;
@@ -48,9 +50,6 @@ export interface Sample {
   readonly withChanges: LargeRuns;
   /** The number of walks that have had spare acceptors. */
   readonly walksWithSpares: number;
-  readonly refusalOfSpares: Spares['refusal'];
-  /** The `refusable` inputs of the scripts on which a program has failed at once. */
-  readonly refusedInputs: readonly string[];
   /** The names of the properties that have had something to judge. */
   readonly exercised: ReadonlySet<string>;
   readonly hasUnsafeAsk: boolean;
@@ -58,6 +57,8 @@ export interface Sample {
   readonly warnings?: readonly Warning[];
   readonly stopped: ConformanceStopReason | null;
 }
+
+type Variation = (options: RunOptions, walk: number) => RunOptions;
 
 /**
  * Gives half of the walks the labels under which a program's responses have changed: each set gets one walk, and then
@@ -74,10 +75,17 @@ function asServers(options: RunOptions, walk: number, skips: boolean): RunOption
   return { ...withLabels(options, walk), servers: { skips: skips && walk % 2 === 1 } };
 }
 
+/** Returns the acceptors that the user's change adds, and further ones unless a program knows only those. */
+function listSpares({ firstChange, limits }: RunOptions): string[] {
+  const { initial, added } = firstChange!;
+  const further = numberedNames('a', initial.length + SPARE_COUNT).slice(initial.length);
+  return [...new Set([...added, ...(limits?.fixedNames ? [] : further)])].sort();
+}
+
 /** A replica can count votes with the wrong acceptors only if it lags, so most of these walks have several that count. */
-function withWiring(options: RunOptions, walk: number, skips: boolean): RunOptions {
+function withSpares(options: RunOptions, walk: number, skips: boolean): RunOptions {
   const wirings: Partial<RunOptions>[] = [{}, { learning: 'all' }, { servers: { skips } }];
-  return { ...options, ...wirings[walk % wirings.length] };
+  return { ...options, spares: listSpares(options), ...wirings[walk % wirings.length] };
 }
 
 export class Sampler {
@@ -91,8 +99,6 @@ export class Sampler {
   private onServers = NO_RUNS;
   private withChanges = NO_RUNS;
   private walksWithSpares = 0;
-  private refusalOfSpares: Spares['refusal'];
-  private readonly refusedInputs: string[] = [];
   private hasUnsafeAsk = false;
   private failure: Failure | undefined;
 
@@ -111,16 +117,13 @@ export class Sampler {
   /** @param skips whether every second run of servers lists a replica's leader among its peers */
   async take(options: RunOptions, skips: boolean): Promise<Sample> {
     const stopped = await this.takeRuns(options, skips).then(() => this.sampling.stopped, toStopReason);
-    const { sampling, reached, onServers, withChanges, refusalOfSpares, exercised, hasUnsafeAsk, failure } =
-      this;
+    const { sampling, reached, onServers, withChanges, exercised, hasUnsafeAsk, failure } = this;
     return {
       seed: sampling.options.seed,
       reached,
       onServers,
       withChanges,
       walksWithSpares: this.walksWithSpares,
-      refusalOfSpares,
-      refusedInputs: this.refusedInputs,
       exercised,
       hasUnsafeAsk,
       failure,
@@ -130,7 +133,7 @@ export class Sampler {
 
   /** After a failure or a stop, the remaining phases do nothing. */
   private async takeRuns(options: RunOptions, skips: boolean): Promise<void> {
-    await this.takeRandomRuns((walk) => withLabels(options, walk), MAIN_SHARE);
+    await this.takeRandomRuns(options, withLabels, MAIN_SHARE);
     await this.takeRunsWithEqualRounds(options);
     if (options.isLog) await this.takeRunsOfLog(options, skips);
     for (const script of listScripts(options)) await this.takeScript(options, script);
@@ -138,20 +141,18 @@ export class Sampler {
 
   private async takeRunsOfLog(options: RunOptions, skips: boolean): Promise<void> {
     await this.takeShortOutages(options, skips);
-    await this.takeRandomRuns((walk) => asServers(options, walk, skips), SERVER_SHARE);
+    await this.takeRandomRuns(options, (usual, walk) => asServers(usual, walk, skips), SERVER_SHARE);
     await this.takeLongOutage(options);
     await this.takeRunsWithChanges(options, skips);
   }
 
   private async takeRunsWithChanges(usual: RunOptions, skips: boolean): Promise<void> {
     const { firstChange, fixed } = usual;
-    if (!firstChange || this.isOver) return;
+    if (!firstChange || listSpares(usual).length === 0) return;
     const options = { ...usual, fixed: { ...fixed, acceptors: firstChange.initial.length } };
-    const { names: spares, refusal } = findSpares(this.processes, options, firstChange);
-    this.refusalOfSpares = refusal;
-    if (spares.length === 0) return;
     await this.takeRandomRuns(
-      (walk) => withWiring({ ...options, spares }, walk, skips),
+      options,
+      (each, walk) => withSpares(each, walk, skips),
       this.budget.changeShare,
     );
   }
@@ -159,7 +160,7 @@ export class Sampler {
   /** These runs are only for a program whose responses change if rival ballots share a round above 256. */
   private async takeRunsWithEqualRounds(options: RunOptions): Promise<void> {
     if (!options.labelSets?.includes(EQUAL_ROUNDS_SET)) return;
-    await this.takeRandomRuns(() => ({ ...options, labelSet: EQUAL_ROUNDS_SET }), EQUAL_ROUNDS_SHARE);
+    await this.takeRandomRuns({ ...options, labelSet: EQUAL_ROUNDS_SET }, (same) => same, EQUAL_ROUNDS_SHARE);
   }
 
   private async takeShortOutages(options: RunOptions, skips: boolean): Promise<void> {
@@ -209,13 +210,12 @@ export class Sampler {
     if (this.isOver || (await this.sampling.pause())) return;
     const { processes } = this;
     processes.activity = 'scripted run';
-    const played = playScript(processes, options, script);
-    const { run, violation } = played;
-    if (script.refusable && isRefusal(played)) this.refusedInputs.push(script.refusable);
-    else this.failure = violation && (await withoutInnocentRestarts(processes, { run, violation }));
+    const { run, violation } = playScript(processes, options, script);
+    const failure = violation && (await withoutInnocentRestarts(processes, { run, violation }));
+    this.failure = failure && { ...failure, advice: violation?.finding && script.advice };
   }
 
-  private async takeRandomRuns(getOptions: (walk: number) => RunOptions, share: number): Promise<void> {
+  private async takeRandomRuns(options: RunOptions, vary: Variation, share: number): Promise<void> {
     if (this.isOver) return;
     const { processes, sampling, budget } = this;
     const maxCost = this.walks === undefined ? processes.cost + share * budget.calls : Infinity;
@@ -224,8 +224,12 @@ export class Sampler {
       async (walk) => {
         runsLeft -= 1;
         processes.activity = `walk ${sampling.totals.counts.walked + 1}`;
-        const createRun = (limit: Pick<RunOptions, 'maxInteger'> = {}) =>
-          new NumberedRun(sampling.options.seed, walk, { ...getOptions(walk), ...limit });
+        const createRun = (limit: InputLimits = {}) =>
+          new NumberedRun(
+            sampling.options.seed,
+            walk,
+            vary({ ...options, limits: { ...options.limits, ...limit } }, walk),
+          );
         const numbered = createRun();
         const { cost } = processes;
         const { run, violation } = await numbered.play(processes);
@@ -239,7 +243,7 @@ export class Sampler {
             violation &&
             (async (shouldStop) => {
               await this.shorten(numbered, { run, violation }, shouldStop);
-              await this.adviseIfNumberIsCause(createRun({ maxInteger: LOWEST_MAX_INTEGER }));
+              await this.adviseOnLimits(createRun);
               return toCounterexample(this.failure!);
             }),
           repeat: () => this.repeat(numbered, run),
@@ -260,12 +264,17 @@ export class Sampler {
     });
   }
 
-  /** @param withSmallNumbers the walk that has failed, as a program with the lowest limit would get that walk */
-  private async adviseIfNumberIsCause(withSmallNumbers: NumberedRun): Promise<void> {
+  /** @param createRun returns the walk that has failed, as a program with a stricter limit would get that walk */
+  private async adviseOnLimits(createRun: (limit: InputLimits) => NumberedRun): Promise<void> {
     const failure = this.failure!;
-    const hugeNumber = findHugeNumber(toCounterexample(failure));
-    if (!hugeNumber || (await withSmallNumbers.play(this.processes)).violation) return;
-    this.failure = { ...failure, hugeNumber };
+    const { labels, cluster } = failure.run.settings;
+    const hasOtherNames = labels !== undefined || cluster.membership.changesAfter !== undefined;
+    const failsWithin = async (limit: InputLimits) =>
+      'violation' in (await createRun(limit).play(this.processes));
+    this.failure = {
+      ...failure,
+      advice: await findAdvice(toCounterexample(failure), hasOtherNames, failsWithin),
+    };
   }
 
   private async repeat(numbered: NumberedRun, run: PortRun) {

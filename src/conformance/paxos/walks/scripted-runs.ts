@@ -1,7 +1,8 @@
 /** Short runs that follow the random walks, so that even a quick check catches these common mistakes. */
 import { Choices } from '../../../../spec/verification/random/choices.ts';
 import { selectByType } from '../../../../spec/verification/random/run.ts';
-import { toAwkward } from './awkward.ts';
+import { LOWEST_MAX_VALUE_BYTES } from '../../programs/protocol.ts';
+import { adviseToDeclare } from '../setup/input-limits.ts';
 import { chooseCluster, WRITERS } from './cluster.ts';
 import { pendingCommandOf } from './moves.ts';
 import { type Played, type RunOptions, settle } from './numbered-run.ts';
@@ -12,15 +13,14 @@ import { listSent } from './step.ts';
 export interface Script {
   readonly acceptors: number;
   play(run: PortRun): void;
-  /** Names an input that a program may refuse, by failing before the first restart. */
-  readonly refusable?: string;
+  /** The advice for a program that fails on the unusual value of this script. */
+  readonly advice?: string;
 }
 
 /** Lets a proposer start a ballot and propose the value of a client, and returns the accept requests. */
-function campaign(run: PortRun, proposer: string, client: number, text?: string) {
+function campaign(run: PortRun, proposer: string, client: number, change = (value: string) => value) {
   const { isLog } = run.settings.cluster;
-  const plain = isLog ? pendingCommandOf(run, WRITERS[client - 1]!) : `v${client}`;
-  const value = text === undefined ? plain : toAwkward(plain, text);
+  const value = change(isLog ? pendingCommandOf(run, WRITERS[client - 1]!) : `v${client}`);
   const start = run.steps.length;
   run.trigger(proposer, isLog ? { type: 'time-out' } : { type: 'start', value });
   run.network.flush();
@@ -51,33 +51,62 @@ function acceptOutOfOrder(run: PortRun, restarts: boolean): void {
   campaign(run, first, 1);
 }
 
-/** Chooses a value with the text, restarts every actor, and chooses that value again in another ballot. */
-function keepAcrossRestart(run: PortRun, text: string): void {
+/**
+ * A proposer gets a nack for its first ballot after it has proposed in its second. If it goes back to the round of that
+ * nack, it uses the second ballot for another value. The search for this mistake is too large in a big fixed cluster.
+ */
+function deliverOldNack(run: PortRun): void {
+  const { cluster, programs } = run.settings;
+  const [first = '', second] = cluster.proposers;
+  if (!second || !programs.has(first)) return;
+  const repeat = (type: 'prepare' | 'promise' | 'nack') => {
+    for (const message of selectByType(listSent(run.steps), type))
+      for (const id of message.to) run.deliver(message, id);
+    run.network.flush();
+  };
+  run.isLost = () => true;
+  campaign(run, first, 1);
+  run.isLost = ({ type }) => type === 'accept' || type === 'nack';
+  campaign(run, second, 2);
+  repeat('prepare');
+  campaign(run, first, 1);
+  run.isLost = () => true;
+  repeat('nack');
+  campaign(run, first, 3);
+  repeat('promise');
+  if (cluster.isLog) run.trigger(first, { type: 'request', value: pendingCommandOf(run, WRITERS[2]!) });
+}
+
+/** Chooses an unusual value, restarts every actor, and chooses that value again in another ballot. */
+function keepAcrossRestart(run: PortRun, change: (value: string) => string): void {
   const { proposers, selves } = run.settings.cluster;
   const [first = '', second = first] = proposers;
-  campaign(run, first, 1, text);
+  campaign(run, first, 1, change);
   for (const { id } of selves) run.actors.get(id)?.crash();
   campaign(run, second, 2);
 }
 
-/** A column of 255 characters, or a string of C, would cut these texts. A program that refuses them does no harm. */
-const CUTTABLE_TEXTS = {
-  'values of over 255 characters': `${'-'.repeat(300)}end`,
-  'values with the character U+0000': '\0end',
-};
+/** A column of 255 characters would cut a value of this length. */
+const LONG_VALUE_BYTES = 310;
 
-export function listScripts({ triesAwkwardValues }: RunOptions): Script[] {
-  const texts = triesAwkwardValues ? Object.entries(CUTTABLE_TEXTS) : [];
+export function listScripts({ limits = {} }: RunOptions): Script[] {
+  const length = Math.min(LONG_VALUE_BYTES, limits.maxValueBytes ?? Infinity);
+  const shorter = length > 255 ? 255 : LOWEST_MAX_VALUE_BYTES;
+  const valueWithNul: Script = {
+    acceptors: 1,
+    play: (run) => keepAcrossRestart(run, (value) => `${value}\0end`),
+    advice: adviseToDeclare('is not meant to hold the character U+0000', 'noNulInValues', true),
+  };
   return [
-    ...[false, true].map((restarts) => ({
-      acceptors: 3,
-      play: (run: PortRun) => acceptOutOfOrder(run, restarts),
-    })),
-    ...texts.map(([refusable, text]) => ({
+    { acceptors: 3, play: (run) => acceptOutOfOrder(run, /* restarts */ false) },
+    { acceptors: 3, play: (run) => acceptOutOfOrder(run, /* restarts */ true) },
+    { acceptors: 1, play: deliverOldNack },
+    {
       acceptors: 1,
-      play: (run: PortRun) => keepAcrossRestart(run, text),
-      refusable,
-    })),
+      play: (run) => keepAcrossRestart(run, (value) => `${value.padEnd(length - 3, '-')}end`),
+      advice: adviseToDeclare(`is not meant to hold ${length} bytes`, 'maxValueBytes', shorter),
+    },
+    ...(limits.noNulInValues ? [] : [valueWithNul]),
   ];
 }
 
@@ -87,7 +116,7 @@ export function playScript(players: Players, options: RunOptions, { acceptors, p
     ...settle(cluster, options.assignPrograms(cluster), /* labelSet */ undefined),
     properties: options.properties,
     hasCrashes: options.fixed.crashes !== 0,
-    hasNacks: false,
+    hasNacks: options.fixed.nacks !== false,
   };
   const run = new PortRun(settings, players);
   try {
@@ -98,7 +127,3 @@ export function playScript(players: Players, options: RunOptions, { acceptors, p
     throw error;
   }
 }
-
-/** Returns whether a program has failed on an input before it could have read that input from its disk. */
-export const isRefusal = ({ run, violation }: Played): boolean =>
-  violation?.finding !== undefined && !run.steps.some(({ event }) => event.type === 'crash');
