@@ -1,3 +1,4 @@
+import './older-browsers.ts';
 import DefaultTheme from 'vitepress/theme-without-fonts';
 import { defineComponent, h } from 'vue';
 import { useReveal } from './reveal.ts';

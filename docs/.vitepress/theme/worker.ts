@@ -1,4 +1,5 @@
 /** The checker in a thread of its own. */
+import './older-browsers.ts';
 import { answer } from '../site/answer.ts';
 import { checkRules } from '../site/edited-rules.ts';
 import { checkQuorums } from '../site/fast-paxos.ts';
