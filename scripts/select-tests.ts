@@ -1,6 +1,5 @@
 /** Selects the few test files that are most likely to notice a mistake in a file. */
 import { posix } from 'node:path';
-import { getOrAdd } from '../src/support/collections.ts';
 
 /** The limit keeps a change of a file that most tests load as quick as any other change. */
 const MAX_TESTS_PER_FILE = 4;
@@ -71,7 +70,7 @@ export class TestSelector {
     this.texts = texts;
     for (const [path, text] of texts)
       for (const reference of listReferences(path, text))
-        getOrAdd(this.referrers, reference, () => new Set()).add(path);
+        this.referrers.getOrInsertComputed(reference, () => new Set()).add(path);
   }
 
   /**

@@ -3,7 +3,6 @@ import { closeSync, openSync, readSync, statfsSync, unlinkSync, writeSync } from
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Disk, Extent } from '../../model-check/internal.ts';
-import { getOrAdd } from '../support/collections.ts';
 import { InputError } from '../support/input-error.ts';
 import { TMPDIR_VARIABLE } from '../support/paths.ts';
 
@@ -68,7 +67,7 @@ export class TemporaryDisk implements Disk {
   }
 
   free(extent: Extent): void {
-    getOrAdd(this.freeExtents, extent.words, () => []).push(extent);
+    this.freeExtents.getOrInsertComputed(extent.words, () => []).push(extent);
   }
 
   close(): void {

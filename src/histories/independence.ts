@@ -8,7 +8,6 @@
  * in any linearization. No operation before it conflicts with it, because such an operation would be a member
  * too. So the member can be moved to the front.
  */
-import { getOrAdd } from '../support/collections.ts';
 import type { Window } from './event-list.ts';
 import type { Operation } from './format.ts';
 import { keysOf } from './operations.ts';
@@ -69,7 +68,7 @@ export class Independence {
     for (const [index, uses] of this.uses.entries()) {
       const interval = intervals[index]!;
       for (const [key, { dependsOnValue }] of uses) {
-        const keyUses = getOrAdd(this.keys, key, () => ({ observations: [], overwrites: [] }));
+        const keyUses = this.keys.getOrInsertComputed(key, () => ({ observations: [], overwrites: [] }));
         if (dependsOnValue) keyUses.observations.push(interval.invoked);
         else if (certainlyOverwrites(operations[index]!)) keyUses.overwrites.push(interval);
       }
@@ -101,7 +100,9 @@ export class Independence {
   ): ReadonlySet<number> {
     const observedByKey = new Map<string, boolean>();
     const isPendingObserved = (key: string) =>
-      getOrAdd(observedByKey, key, () => pending.some((index) => this.uses[index]!.get(key)?.dependsOnValue));
+      observedByKey.getOrInsertComputed(key, () =>
+        pending.some((index) => this.uses[index]!.get(key)?.dependsOnValue),
+      );
     // The order of two operations on a key matters only if something can observe the key before it is
     // overwritten: a pending operation, or one that is invoked later.
     const isObserved = (operation: number, key: string) =>

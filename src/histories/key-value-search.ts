@@ -8,7 +8,6 @@
  * - Expiries that can no longer take effect, and surplus writes with a TTL, are set aside (pending-expiries.ts).
  */
 import type { KeyValues } from '../../spec/multi-paxos/key-value.ts';
-import { getOrAdd } from '../support/collections.ts';
 import { invocationEventOf, NONE, replyEventOf, type Window } from './event-list.ts';
 import type { Operation } from './format.ts';
 import { Independence } from './independence.ts';
@@ -96,7 +95,9 @@ class KeyValueSearch extends Search<Operation, TabulatedMachine> {
       const stateAfter = machine.apply(state, this.commands[operation]!).state;
       return keysOf(this.operations[operation]!).every((key) => {
         // Null if the lookahead can rule out nothing for this key.
-        const pending = getOrAdd(pendingByKey, key, () => lookahead.findPendingAccesses(key, window));
+        const pending = pendingByKey.getOrInsertComputed(key, () =>
+          lookahead.findPendingAccesses(key, window),
+        );
         return (
           !pending ||
           keepsReadsPossible(

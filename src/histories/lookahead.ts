@@ -4,7 +4,6 @@
  * fixes the order of the appends before it.
  */
 
-import { getOrAdd } from '../support/collections.ts';
 import type { Window } from './event-list.ts';
 import type { Operation } from './format.ts';
 import { isRefused, keysOf } from './operations.ts';
@@ -89,18 +88,18 @@ export class Lookahead {
       (write === 'append' ? accesses.appends : accesses.overwrites).push(interval.invoked);
       // A string is 'append' or 'unknown'.
       if (typeof write === 'string') accesses.hasOnlyKnownWrites = false;
-      else getOrAdd(accesses.writesByValue, write.value, () => []).push(interval.invoked);
+      else accesses.writesByValue.getOrInsertComputed(write.value, () => []).push(interval.invoked);
     }
     for (const [key, value] of this.observedValues[index]!) {
       const accesses = this.getOrAddKey(key);
       const read = { operation: index, value, ...interval };
       accesses.reads.push(read);
-      getOrAdd(accesses.readsByValue, value, () => []).push(read);
+      accesses.readsByValue.getOrInsertComputed(value, () => []).push(read);
     }
   }
 
   private getOrAddKey(key: string): KeyAccesses {
-    return getOrAdd(this.keys, key, () => ({
+    return this.keys.getOrInsertComputed(key, () => ({
       reads: [],
       appends: [],
       overwrites: [],

@@ -6,7 +6,6 @@
  */
 
 import { truncateText } from '../support/brief.ts';
-import { getOrAdd } from '../support/collections.ts';
 import { escapeXml } from '../support/escape.ts';
 import { explainViolation, showOperation, showState, showTime } from './describe.ts';
 import type { Operation, Violation } from './format.ts';
@@ -71,7 +70,7 @@ function placeLinearizationPoints(drawn: readonly DrawnOperation[]): Map<DrawnOp
   let currentColumn = 0;
   for (const operation of inOrder) {
     currentColumn = Math.max(currentColumn, operation.from);
-    getOrAdd(columns, currentColumn, () => []).push(operation);
+    columns.getOrInsertComputed(currentColumn, () => []).push(operation);
   }
   return new Map(
     [...columns].flatMap(([column, inColumn]) =>

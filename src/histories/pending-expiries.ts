@@ -9,7 +9,6 @@
  *   been linearized.
  */
 import type { KeyValues } from '../../spec/multi-paxos/key-value.ts';
-import { getOrAdd } from '../support/collections.ts';
 import { type EventList, invocationEventOf } from './event-list.ts';
 import type { Operation } from './format.ts';
 import { findLease } from './machine.ts';
@@ -103,7 +102,7 @@ export class PendingExpiries {
   }
 
   private park(kind: string, lease: Lease): void {
-    getOrAdd(this.parked, kind, () => []).push(lease);
+    this.parked.getOrInsertComputed(kind, () => []).push(lease);
     for (const operation of [lease.write, lease.expiry]) this.events.unlink(invocationEventOf(operation));
   }
 

@@ -3,7 +3,7 @@
  * partition, so a partition may have thousands of keys, of which each command changes a few.
  */
 import type { KeyValues } from '../../spec/multi-paxos/key-value.ts';
-import { getOrAdd, Interner } from '../support/collections.ts';
+import { Interner } from '../support/collections.ts';
 
 type Entry = KeyValues[number];
 
@@ -23,7 +23,7 @@ export class StateTree {
 
   /** @param keys every key that a state may have, in any order and with repetitions */
   constructor(keys: Iterable<string>) {
-    for (const key of keys) getOrAdd(this.indexByKey, key, () => this.indexByKey.size);
+    for (const key of keys) this.indexByKey.getOrInsertComputed(key, () => this.indexByKey.size);
     this.height = Math.ceil(Math.log2(Math.max(1, this.indexByKey.size)) / BRANCH_BITS);
     this.entries.intern(null);
     if (this.height > 0) this.nodes.intern(new Array<number>(BRANCH_COUNT).fill(EMPTY));

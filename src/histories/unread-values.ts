@@ -2,7 +2,6 @@
  * Simplifies a history before the linearizability search (search.ts) by merging the written values that
  * nobody reads. The fields `invoked` and `returned` of an operation are line numbers.
  */
-import { getOrAdd } from '../support/collections.ts';
 import type { HistoryReply, Operation } from './format.ts';
 
 /**
@@ -36,7 +35,7 @@ export function mergeUnreadValues(operations: readonly Operation[], wildcard?: W
     const simplified: Operation = hasValueReply ? { ...operation, reply: { done: true } } : operation;
     if (excludedValues.has(command.value) || mayBeRead(command.key, command.value, invoked))
       return simplified;
-    const value = getOrAdd(firstUnreadValues, command.key, () => command.value);
+    const value = firstUnreadValues.getOrInsertComputed(command.key, () => command.value);
     return { ...simplified, command: { ...command, value } };
   });
 }
@@ -62,7 +61,7 @@ function createMayBeReadTest(operations: readonly Operation[]) {
       // A `delete` reads too: its reply is the old value.
       if (part.op === 'get' || part.op === 'delete' || part.op === 'compare-and-set') {
         const value = part.op === 'compare-and-set' ? part.expected : repliedValue;
-        const lines = getOrAdd(lastReads, part.key, () => new Map());
+        const lines = lastReads.getOrInsertComputed(part.key, () => new Map());
         lines.set(value, Math.max(returned ?? Infinity, lines.get(value) ?? 0));
       } else if (part.op !== 'set' && part.op !== 'expire') opaqueKeys.add(part.key);
     }

@@ -3,7 +3,6 @@
  * longer sent word for word is matched by its sender and its position, so a new field does not hide a bug.
  */
 import type { CounterexampleStep, Envelope } from '../../model-check/internal.ts';
-import { getOrAdd } from '../support/collections.ts';
 import { toComparisonKey } from './follow.ts';
 
 export interface Counterpart {
@@ -43,7 +42,7 @@ export class Counterparts {
           const route = this.findRoute(message.from, to);
           add(
             route,
-            getOrAdd(batches, route, () => ({ recorded: [], current: [] })),
+            batches.getOrInsertComputed(route, () => ({ recorded: [], current: [] })),
             message,
           );
         }
@@ -105,7 +104,7 @@ export class Counterparts {
   }
 
   private findRoute(from: string, to: string): Route {
-    return getOrAdd(this.routes, toComparisonKey([from, to]), () => ({
+    return this.routes.getOrInsertComputed(toComparisonKey([from, to]), () => ({
       batches: [],
       recorded: new Map(),
       current: new Set(),

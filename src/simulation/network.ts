@@ -1,4 +1,3 @@
-import { getOrAdd } from '../support/collections.ts';
 import type { Chance } from './chance.ts';
 import type { Scheduler } from './scheduler.ts';
 
@@ -80,8 +79,8 @@ export class Network<Message> {
   }
 
   private directionOf(from: string, to: string): Direction {
-    const row = getOrAdd(this.directions, from, () => new Map());
-    return getOrAdd(row, to, () => ({ cuts: 0, highestArrived: 0 }));
+    const row = this.directions.getOrInsertComputed(from, () => new Map());
+    return row.getOrInsertComputed(to, () => ({ cuts: 0, highestArrived: 0 }));
   }
 
   private arrive(from: string, to: string, message: Message, sequenceNumber: number): void {

@@ -1,27 +1,9 @@
 /** Helpers for lists, maps and objects. */
 
-/** The methods that `Map` and `WeakMap` have in common. */
-interface MapLike<K, V> {
-  get(key: K): V | undefined;
-  set(key: K, value: V): unknown;
-}
-
-/**
- * Returns the value of a key. If the key is missing or its value is undefined, creates the value and stores
- * it first. The site runs this code too, and only recent browsers have `getOrInsertComputed`.
- */
-export function getOrAdd<K, V>(map: MapLike<K, V>, key: K, create: (key: K) => NoInfer<V>): V {
-  const existing = map.get(key);
-  if (existing !== undefined) return existing;
-  const value = create(key);
-  map.set(key, value);
-  return value;
-}
-
 /** Wraps a function to cache its results by argument identity, until the argument is garbage-collected. */
 export function memoize<K extends object, V>(compute: (key: K) => V): (key: K) => V {
   const results = new WeakMap<K, V>();
-  return (key) => getOrAdd(results, key, compute);
+  return (key) => results.getOrInsertComputed(key, compute);
 }
 
 /** Appends any number of items. `list.push(...items)` overflows the stack at about 120,000 items. */
@@ -65,6 +47,6 @@ export class Interner<T> {
 
   /** Returns the id of a value, assigning the next id if the value is new. */
   intern(value: T): number {
-    return getOrAdd(this.idsByKey, this.keyOf(value), () => this.values.push(value) - 1);
+    return this.idsByKey.getOrInsertComputed(this.keyOf(value), () => this.values.push(value) - 1);
   }
 }

@@ -1,5 +1,4 @@
 import { type ActorId, includesQuorum, type QuorumSystem, showBallot } from '../../spec/index.ts';
-import { getOrAdd } from '../support/collections.ts';
 import type { TraceMessage } from '../systems/trace-format.ts';
 import { listMessagesInLine, memoryWeight } from './network.ts';
 import type { TraceReport } from './report.ts';
@@ -168,7 +167,7 @@ export class ContradictionChecker {
   }
 
   private getOrCreateRecord(slot: number): SlotRecord {
-    return getOrAdd(this.recordsBySlot, slot, () => ({
+    return this.recordsBySlot.getOrInsertComputed(slot, () => ({
       votes: new Map(),
       chosen: EMPTY,
       learned: EMPTY,

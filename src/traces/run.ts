@@ -13,7 +13,6 @@
  * disk. Learners and replicas may send before they write, because they can learn again what they lose.
  */
 import type { ActorId } from '../../spec/index.ts';
-import { getOrAdd } from '../support/collections.ts';
 import type { TraceLine } from '../systems/trace-format.ts';
 import { explainerOf } from './explainer.ts';
 import {
@@ -137,7 +136,7 @@ export class TraceRun implements TraceRunState {
     const node = this.nodeOf(line.content.actor);
     this.lastFedLineNumber = line.number;
     this.unexplainedLines.add(line);
-    const queue = getOrAdd(this.queuesByNode, node, () => []);
+    const queue = this.queuesByNode.getOrInsertComputed(node, () => []);
     queue.push(line);
     // If the queue already had a line, the node is blocked, and the new line cannot change that.
     if (queue.length === 1) this.advanceNodes([node]);
@@ -281,6 +280,6 @@ export class TraceRun implements TraceRunState {
   }
 
   private waitForMessage(key: string, node: string): void {
-    getOrAdd(this.waitingNodesByKey, key, () => new Set<string>()).add(node);
+    this.waitingNodesByKey.getOrInsertComputed(key, () => new Set<string>()).add(node);
   }
 }

@@ -1,5 +1,4 @@
 /** Chooses the leaders of a race, and the followers of each phase. */
-import { getOrAdd } from '../../support/collections.ts';
 import { countDecisions, listServers, majorityOf, type Send } from './group.ts';
 import type { Nemesis } from './nemesis.ts';
 import type { Turn } from './races.ts';
@@ -26,7 +25,10 @@ export class Casting {
   }
 
   drawCandidate(letter: Turn['leader']): string {
-    return getOrAdd(this.leaders, letter, () => this.rank(this.unused, /* avoidsVoters */ true)[0]!);
+    return this.leaders.getOrInsertComputed(
+      letter,
+      () => this.rank(this.unused, /* avoidsVoters */ true)[0]!,
+    );
   }
 
   /**

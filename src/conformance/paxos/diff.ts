@@ -4,7 +4,6 @@
  */
 import { canonical } from '../../../model-check/internal.ts';
 import { BreadthFirstQueue } from '../../runs/breadth-first.ts';
-import { getOrAdd } from '../../support/collections.ts';
 import type { AnyMessage, Input, LocalState } from '../programs/local-state.ts';
 import { groupCallsByState } from '../programs/reachable-calls.ts';
 import type { ExternalRole } from '../programs/role.ts';
@@ -193,7 +192,7 @@ function recordDifference(
   const { input, ours, theirs } = example;
   const listTypes = (messages: readonly AnyMessage[]) => messages.map(({ type }) => type).sort();
   const key = canonical([kind, inputTypeOf(input), listTypes(ours), listTypes(theirs)]);
-  getOrAdd(differences, key, () => ({ kind, times: 0, example })).times += 1;
+  differences.getOrInsertComputed(key, () => ({ kind, times: 0, example })).times += 1;
 }
 
 function inputTypeOf(input: Input): string {

@@ -1,5 +1,4 @@
 /** Finds the fields that make a program's states differ, because a report shows only the start of a state. */
-import { getOrAdd } from '../../support/collections.ts';
 import { showWhereDifferent } from './show.ts';
 
 const MAX_NAMED_FIELDS = 3;
@@ -29,8 +28,7 @@ export function describeGrowingFields(states: readonly object[]): string {
 function collectFields(parent: object, prefix: string, fields: Map<string, Field>): void {
   for (const [key, value] of Object.entries(parent)) {
     const path = prefix + key;
-    const field = getOrAdd(
-      fields,
+    const field = fields.getOrInsertComputed(
       path,
       (): Field => ({ values: new Set(), keyLists: new Set(), maxEntries: 0 }),
     );

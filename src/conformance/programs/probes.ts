@@ -2,7 +2,6 @@
  * A *probe* asks whether a program ignores a message in a state, for the reduction of dead messages. No run need
  * contain that step, so whatever a program does in a probe must never count against it.
  */
-import { getOrAdd } from '../../support/collections.ts';
 import { type ExternalResponse, type Input, inputKey, type LocalState } from './local-state.ts';
 import { ProgramError } from './protocol-client.ts';
 
@@ -23,8 +22,8 @@ export class Probes {
   /** Returns the response to a probe, or undefined if there is none. `call` is made at most once. */
   make(localState: LocalState, input: Input, call: () => ExternalResponse): ExternalResponse | undefined {
     if (this.failureCount >= MAX_FAILED_PROBES) return undefined;
-    const responses = getOrAdd(this.responses, localState, () => new Map());
-    return getOrAdd(responses, inputKey(input), () => this.tryCall(call)) ?? undefined;
+    const responses = this.responses.getOrInsertComputed(localState, () => new Map());
+    return responses.getOrInsertComputed(inputKey(input), () => this.tryCall(call)) ?? undefined;
   }
 
   private tryCall(call: () => ExternalResponse): ExternalResponse | null {

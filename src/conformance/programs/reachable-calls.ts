@@ -4,7 +4,6 @@
  */
 import { type Actor, canonical, check, type Envelope, type System } from '../../../model-check/internal.ts';
 import { BreadthFirstQueue } from '../../runs/breadth-first.ts';
-import { getOrAdd } from '../../support/collections.ts';
 import { InputError } from '../../support/input-error.ts';
 
 /** A call that occurs in some run: an input, and the state of the actor before that input. */
@@ -23,7 +22,7 @@ export async function collectReachableCalls<S, M extends Envelope, E>(system: Sy
   const callsByActor = new Map(system.actors.map(({ name }) => [name, new Map<string, ActorCall>()]));
   const recordingActors = system.actors.map((actor): Actor<S, M, E> => {
     const calls = callsByActor.get(actor.name) as Map<string, ActorCall>;
-    const record = (call: ActorCall) => getOrAdd(calls, canonical(call), () => call);
+    const record = (call: ActorCall) => calls.getOrInsertComputed(canonical(call), () => call);
     return {
       ...actor,
       transition: (state, input) => {

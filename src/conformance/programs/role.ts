@@ -1,6 +1,6 @@
 import { canonical, isSameJson, type Link } from '../../../model-check/internal.ts';
 import type { Ballot } from '../../../spec/index.ts';
-import { getOrAdd, memoize } from '../../support/collections.ts';
+import { memoize } from '../../support/collections.ts';
 import { previewValue } from '../../support/input-error.ts';
 import { buildInitialCall, buildTransitionCalls, type CheckedCall, type TransitionRequest } from './calls.ts';
 import { ChildProgram } from './child.ts';
@@ -347,7 +347,7 @@ export class ExternalRole {
 
     const { actor } = localState;
     const createNextState = () => createLocalState(actor, response.state, { localState, input });
-    const to = getOrAdd(this.getLocalStates(actor), stateKey(response.state), createNextState);
+    const to = this.getLocalStates(actor).getOrInsertComputed(stateKey(response.state), createNextState);
     if (!probed) this.currentState = to;
     return { kind: 'valid', response, nextState: to };
   }

@@ -9,7 +9,6 @@ import {
   type SteeredRun,
   type StepEvent,
 } from '../../../model-check/internal.ts';
-import { getOrAdd } from '../../support/collections.ts';
 import { createHeapError, isHeapNearlyFull } from '../programs/heap.ts';
 import { inferRule } from '../programs/infer-rule.ts';
 import { type AnyMessage, type ExternalResponse, eventToInput } from '../programs/local-state.ts';
@@ -327,7 +326,7 @@ export abstract class LiveRun<S, M extends Envelope, E extends AnyServerEvent>
     const send = { message, to, sentBy, position };
     sends.push(send);
     this.undelivered.add(send);
-    if (this.inTransit) getOrAdd(this.inTransit, to, () => []).push(send);
+    if (this.inTransit) this.inTransit.getOrInsertComputed(to, () => []).push(send);
   }
 
   private noteFailure(actor: string, event: StepEvent<M, E> | undefined, error: unknown): void {

@@ -1,6 +1,5 @@
 /** The network of a swarm walk: which links are paused, and which messages are on their way, held back or old. */
 import type { Envelope, RandomStream, Send } from '../../../model-check/internal.ts';
-import { getOrAdd } from '../../support/collections.ts';
 import type { SwarmRates } from './swarm-rates.ts';
 
 /** One message on its way to one server. Servers are known by their positions. */
@@ -130,7 +129,7 @@ export class SwarmNetwork<M, E> {
 
   private ratesOf(kind: string) {
     const { random, rates } = this;
-    return getOrAdd(this.ratesByKind, kind, () => ({
+    return this.ratesByKind.getOrInsertComputed(kind, () => ({
       holds: random.nextChance(rates.slowKinds) ? CHANCES.holdsSlowKind : rates.holds,
       fallsShort: random.nextChance(rates.shortKinds) ? rates.fallsShort : 0,
     }));

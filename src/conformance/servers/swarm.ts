@@ -4,7 +4,6 @@
  * the moments that every server shows: a broadcast, a request that it has sent before, and a new decision.
  */
 import type { Envelope, RandomStream, SteeredRun, StepEvent } from '../../../model-check/internal.ts';
-import { getOrAdd } from '../../support/collections.ts';
 import type { AnyServerEvent } from './live-server.ts';
 import { drawRates } from './rates.ts';
 import { kindOf, type Letter, SwarmNetwork } from './swarm-network.ts';
@@ -203,7 +202,7 @@ class Swarm<S, M extends Envelope, E extends AnyServerEvent> {
   /** Raft's compactions and failing calls count as timeouts. */
   private findTimer(event: AnyServerEvent & { readonly name?: string }, mayBeWork: boolean): SwarmTimer {
     const name = event.name ?? event.type;
-    return getOrAdd(this.timers, name, () => {
+    return this.timers.getOrInsertComputed(name, () => {
       if (event.type !== 'timer') return new SwarmTimer(this.random, /* isWork */ false);
       if (this.guide.workTimers?.includes(name)) return new SwarmTimer(this.random, /* isWork */ true);
       if (this.run.length === 0) return new SwarmTimer(this.random, /* isWork */ false);

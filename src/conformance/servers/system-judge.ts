@@ -4,7 +4,6 @@
  */
 import type { CoverageGoal, Envelope, Fact, Local, LocalStep, System } from '../../../model-check/index.ts';
 import { canonical } from '../../../model-check/internal.ts';
-import { getOrAdd } from '../../support/collections.ts';
 import type { Violation } from './live-run.ts';
 import type { AnyServerEvent } from './live-server.ts';
 
@@ -23,7 +22,7 @@ class SentMessages<M> {
 
   /** Returns the results for the first `count` messages, as the same list for as long as none is new. */
   select<T>(select: (message: M) => T | undefined, count: number): readonly T[] {
-    const selection = getOrAdd(this.selections, select, () => ({
+    const selection = this.selections.getOrInsertComputed(select, () => ({
       seenCount: 0,
       texts: new Set<string>(),
       values: [],
@@ -165,7 +164,10 @@ export class SystemJudge<S, M extends Envelope, E> {
   }
 
   private addReader(facts: readonly Fact<S, M>[]): Reader<S, M> {
-    const reader = { facts: facts.map((fact) => getOrAdd(this.facts, fact, this.addFact)), isDue: true };
+    const reader = {
+      facts: facts.map((fact) => this.facts.getOrInsertComputed(fact, this.addFact)),
+      isDue: true,
+    };
     for (const { readers } of reader.facts) readers.push(reader);
     return reader;
   }

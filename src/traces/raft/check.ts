@@ -1,4 +1,3 @@
-import { getOrAdd } from '../../support/collections.ts';
 import type { TraceBounds } from '../bounds.ts';
 import type { Refused } from '../explanation.ts';
 import type { TraceReport } from '../report.ts';
@@ -234,7 +233,7 @@ export class RaftTraceChecker {
   /** Applies the facts of a line to its server, and refuses the line if a rule forbids one of them. */
   private applyLine(line: NumberedLine<FactLine>): void {
     const { actor, facts } = line.content;
-    const server = getOrAdd(this.servers, actor, () =>
+    const server = this.servers.getOrInsertComputed(actor, () =>
       createServer(actor, this.initialLog, this.reportsDurableState, this.cluster),
     );
     for (const fact of facts) {

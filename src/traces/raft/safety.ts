@@ -6,7 +6,6 @@
  * on after a line is refused, and notice what a mistake in the rules would let pass. Only the order of each
  * server's own lines matters. An entry is identified by its index and its term.
  */
-import { getOrAdd } from '../../support/collections.ts';
 import type { TraceReport } from '../report.ts';
 import type { NumberedLine } from '../run.ts';
 import type { FactLine, Message, State } from './facts.ts';
@@ -68,7 +67,7 @@ export class SafetyMonitor {
 
   observe(line: NumberedLine<FactLine>): void {
     const { actor, facts } = line.content;
-    const server = getOrAdd(this.servers, actor, () => ({
+    const server = this.servers.getOrInsertComputed(actor, () => ({
       state: undefined,
       entries: undefined,
       comparedIndex: 0,

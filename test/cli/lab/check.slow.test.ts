@@ -6,7 +6,6 @@
 import { appendFileSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, test } from 'vitest';
-import { getOrAdd } from '../../../src/support/collections.ts';
 import { budget } from '../../budget.ts';
 import { matches } from '../../docs/documents.ts';
 import { needsTool } from '../../needs.ts';
@@ -25,7 +24,8 @@ import { hasRecentGo, type LayoutName, writeLab } from './layouts.ts';
 
 const folder = folderForAll();
 const labs = new Map<LayoutName, string>();
-const labOf = (layout: LayoutName) => getOrAdd(labs, layout, () => writeLab(join(folder, layout), layout));
+const labOf = (layout: LayoutName) =>
+  labs.getOrInsertComputed(layout, () => writeLab(join(folder, layout), layout));
 const needsRecentGo = needsTool('go 1.25', hasRecentGo);
 
 /** Runs `synod lab`. The words of `settings` are environment variables, such as `STYLE=placeholder`. */

@@ -94,6 +94,20 @@ export function testExplorer(open: OpenSite): void {
     await context.close();
   });
 
+  test('the explorer works in a browser whose maps lack getOrInsert', async () => {
+    const { page, context, complaints } = await open.page();
+    await page.addInitScript(() => {
+      for (const { prototype } of [Map, WeakMap])
+        for (const name of ['getOrInsert', 'getOrInsertComputed']) Reflect.deleteProperty(prototype, name);
+    });
+    await visit(page, `${open.url}/explorer.html#system=paxos`);
+    await page.locator('.choice').first().click();
+    expect(await page.locator('.past li').count()).toBe(1);
+    expect(await page.evaluate(() => new Map().getOrInsertComputed('key', () => 1))).toBe(1);
+    expect(complaints).toEqual([]);
+    await context.close();
+  });
+
   test('a link of a megabyte is refused in words', async () => {
     const { page, context } = await open.page();
     await visit(page, `${open.url}/explorer.html#system=paxos&run=${'0.'.repeat(500_000)}`);

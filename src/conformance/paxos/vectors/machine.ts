@@ -11,7 +11,6 @@ import {
   paxos,
   topologyOf,
 } from '../../../../spec/index.ts';
-import { getOrAdd } from '../../../support/collections.ts';
 import type { PaxosInput } from '../../programs/local-state.ts';
 import type { Self } from '../../programs/protocol.ts';
 import { collectReachableCalls } from '../../programs/reachable-calls.ts';
@@ -48,7 +47,7 @@ export async function buildMealyMachines(configuration: PaxosConfiguration): Pro
 function memoizeResponses(actor: PaxosActor): MealyMachine['take'] {
   const cache = new Map<string, ReturnType<MealyMachine['take']>>();
   return (state, input) =>
-    getOrAdd(cache, canonical([state, input]), () => computeResponse(actor, state, input));
+    cache.getOrInsertComputed(canonical([state, input]), () => computeResponse(actor, state, input));
 }
 
 /**

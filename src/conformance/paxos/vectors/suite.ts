@@ -14,7 +14,7 @@
  */
 import { canonical, canonicalSet } from '../../../../model-check/internal.ts';
 import { BreadthFirstQueue } from '../../../runs/breadth-first.ts';
-import { getOrAdd, uniqueBy } from '../../../support/collections.ts';
+import { uniqueBy } from '../../../support/collections.ts';
 import { inputKey, type PaxosInput } from '../../programs/local-state.ts';
 import { groupCallsByState } from '../../programs/reachable-calls.ts';
 import { isConsistent } from './consistency.ts';
@@ -91,11 +91,9 @@ export function generateVectorSuite(original: MealyMachine): VectorSuite {
 function cacheByIdentity(take: MealyMachine['take']): MealyMachine['take'] {
   const responses = new Map<unknown, Map<PaxosInput, ReturnType<typeof take>>>();
   return (state, input) =>
-    getOrAdd(
-      getOrAdd(responses, state, () => new Map()),
-      input,
-      () => take(state, input),
-    );
+    responses
+      .getOrInsertComputed(state, () => new Map())
+      .getOrInsertComputed(input, () => take(state, input));
 }
 
 /**
@@ -116,7 +114,7 @@ function findPathsThroughCalls(machine: MealyMachine): PaxosInput[][] {
       const next = { state: take(state, call.input).state, path: [...path, call.input] };
       const changesState = canonical(next.state) !== canonical(state);
       if ((!changesState && pathsByCall.has(call)) || !isConsistent(machine, next.path)) continue;
-      getOrAdd(pathsByCall, call, () => next.path);
+      pathsByCall.getOrInsertComputed(call, () => next.path);
       if (changesState) queue.add(next);
     }
     if (pathsByCall.size === calls.length) return calls.map((call) => pathsByCall.get(call) as PaxosInput[]);
@@ -138,7 +136,9 @@ function createSuffixSelector(
       .join('|');
   const outputsBySuffix = new Map<string, string[]>();
   const listOutputs = (suffix: readonly PaxosInput[]) =>
-    getOrAdd(outputsBySuffix, canonical(suffix), () => states.map((state) => outputKey(state, suffix)));
+    outputsBySuffix.getOrInsertComputed(canonical(suffix), () =>
+      states.map((state) => outputKey(state, suffix)),
+    );
 
   // Without a limit, a search that cannot succeed would let a proposer start hundreds of ballots.
   const maxLength = Math.max(...suffixes.map(({ length }) => length)) + 1;

@@ -13,7 +13,6 @@ import {
 } from '../../../../spec/multi-paxos/reconfiguration.ts';
 import { meetsEvery } from '../../../../spec/quorum.ts';
 import { selectByType } from '../../../../spec/verification/random/run.ts';
-import { getOrAdd } from '../../../support/collections.ts';
 import type { AnyMessage } from '../../programs/local-state.ts';
 import { describeMembers, listSenders, waitForQuorum } from './advice.ts';
 import { type Fault, quote, showProposal } from './breach.ts';
@@ -50,7 +49,10 @@ export class ChangeJudge {
         this.prepared.push(message);
         return undefined;
       case 'read':
-        getOrAdd(this.gapAtRead, `${message.from} ${message.number}`, () => this.ledger.chosenUpTo + 1);
+        this.gapAtRead.getOrInsertComputed(
+          `${message.from} ${message.number}`,
+          () => this.ledger.chosenUpTo + 1,
+        );
         return undefined;
       case 'accept':
         return this.judgeProposal(message, step);

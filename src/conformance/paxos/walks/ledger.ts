@@ -12,7 +12,6 @@ import {
 import { decodeCommand } from '../../../../spec/multi-paxos/state-machine.ts';
 import type { Proposal } from '../../../../spec/proposal.ts';
 import { includesQuorum, type QuorumSystem } from '../../../../spec/quorum.ts';
-import { getOrAdd } from '../../../support/collections.ts';
 import type { AnyMessage } from '../../programs/local-state.ts';
 import { type MessageOf, type Step, slotOf } from './step.ts';
 
@@ -66,7 +65,7 @@ export class Ledger {
   }
 
   talliesOf(slot: number): Tally[] {
-    return getOrAdd(this.talliesBySlot, slot, () => []);
+    return this.talliesBySlot.getOrInsertComputed(slot, () => []);
   }
 
   findTally(proposal: Proposal): Tally | undefined {
@@ -105,7 +104,7 @@ export class Ledger {
   record(message: AnyMessage, step: Step): void {
     const { type, from } = message;
     if (type === 'request') this.requested.add(message.value);
-    if (type === 'promise') getOrAdd(this.promisesByAcceptor, from, () => []).push(message);
+    if (type === 'promise') this.promisesByAcceptor.getOrInsertComputed(from, () => []).push(message);
     if (type === 'promise' || type === 'accepted')
       if (compareBallots(message.ballot, this.highestBallots.get(from) ?? null) > 0)
         this.highestBallots.set(from, message.ballot);
@@ -140,7 +139,7 @@ export class Ledger {
     let machine = this.machines.at(-1) as string;
     if (command && command.number > this.lastNumberOf(command.client)) {
       const { state, reply } = journal.apply(machine, command.operation);
-      getOrAdd(this.replies, command.client, () => new Map()).set(command.number, reply);
+      this.replies.getOrInsertComputed(command.client, () => new Map()).set(command.number, reply);
       machine = state;
     }
     this.machines.push(machine);

@@ -3,7 +3,6 @@
  * later, and a stateful program is not trusted to report all of its state.
  */
 import { createThrottledYield, isSameJson } from '../../../../model-check/internal.ts';
-import { getOrAdd } from '../../../support/collections.ts';
 import { connect } from '../../programs/connect.ts';
 import type { CallOptions, CheckLimits } from '../../programs/limits.ts';
 import type { BuiltInRoleName, Call, HelloResponse, Self } from '../../programs/protocol.ts';
@@ -130,7 +129,7 @@ export class Processes implements Players {
   }
 
   private getProcess(role: BuiltInRoleName, command: string, actor = ''): Process {
-    return getOrAdd(this.processes, `${role} ${actor} ${command}`, () => ({
+    return this.processes.getOrInsertComputed(`${role} ${actor} ${command}`, () => ({
       client: new ProtocolClient(role, this.actorIds, connect(command, this.options, { isWalked: true })),
     }));
   }

@@ -8,7 +8,6 @@ import { isDecided } from '../../../../spec/multi-paxos/state-machine.ts';
 import { fire, type Identity, type Role, restart } from '../../../../spec/role.ts';
 import { Network } from '../../../../spec/verification/random/network.ts';
 import type { RunningActor } from '../../../../spec/verification/random/run.ts';
-import { getOrAdd } from '../../../support/collections.ts';
 import { skipToTarget } from '../../programs/fast-forward.ts';
 import { isHeapNearlyFull } from '../../programs/heap.ts';
 import type { AnyMessage, Finding } from '../../programs/local-state.ts';
@@ -194,7 +193,7 @@ export class PortRun {
       if (message.type !== 'decision') return false;
       const isSparedAll = !this.recovery || (this.hasLongLog && !this.settings.programs.has(id));
       return isSparedAll
-        ? getOrAdd(decisions, slotOf(message), () => message) !== message
+        ? decisions.getOrInsertComputed(slotOf(message), () => message) !== message
         : this.isSpared(message, id);
     };
     const isFlooded = (message: AnyMessage) => {

@@ -4,7 +4,6 @@
  * worst a transaction fails, and its client tries again.
  */
 import { randomUUID } from 'node:crypto';
-import { getOrAdd } from '../../../../src/support/collections.ts';
 import type { Clock, NodeId } from '../../node/contracts/interfaces.ts';
 import type { StoreCommand } from '../machine/commands.ts';
 import { estimateStringBytes } from '../machine/sizes.ts';
@@ -76,7 +75,7 @@ export class WatchSweeper {
         return !ownWatchers.has(client);
       }
       if (!isLeader() || reachable.has(node)) return false;
-      const since = getOrAdd(orphanedSince, client, () => this.orphanedSince.get(client) ?? now);
+      const since = orphanedSince.getOrInsertComputed(client, () => this.orphanedSince.get(client) ?? now);
       return now - since >= ORPHAN_TIMEOUT_MS;
     };
 
@@ -84,7 +83,7 @@ export class WatchSweeper {
     let bytes = 0;
     for (const { key, client } of listWatches(state())) {
       if (!isAbandoned(client) || bytes >= MAX_SWEEP_BYTES) continue;
-      getOrAdd(keysByClient, client, () => []).push(key);
+      keysByClient.getOrInsertComputed(client, () => []).push(key);
       bytes += estimateStringBytes([key]);
     }
     this.orphanedSince = orphanedSince;

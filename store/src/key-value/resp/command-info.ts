@@ -1,5 +1,4 @@
 /** Builds the reply to the Redis command COMMAND, which describes the commands that the server supports. */
-import { getOrAdd } from '../../../../src/support/collections.ts';
 import type { KeyCommand } from './commands.ts';
 import { Refused } from './errors.ts';
 import {
@@ -28,7 +27,7 @@ export function createCommandInfo(commands: Readonly<Record<string, CommandDescr
       Object.entries(commands).map(([name, command]) => [name, describeCommand(name, command, protocol)]),
     );
   return (protocol: RespVersion, args: readonly string[]): string =>
-    selectDescriptions(getOrAdd(cache, protocol, describeAll), protocol, args);
+    selectDescriptions(cache.getOrInsertComputed(protocol, describeAll), protocol, args);
 }
 
 /** The reply to DOCS is always empty. */

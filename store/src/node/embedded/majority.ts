@@ -2,7 +2,6 @@
  * A node is *outvoted* if a majority of the voters agree on a state that differs from its own. It stays outvoted
  * while those voters are down.
  */
-import { getOrAdd } from '../../../../src/support/collections.ts';
 import type { NodeId } from '../contracts/interfaces.ts';
 import { areComparable } from './digests.ts';
 
@@ -29,7 +28,9 @@ export class MajorityTally {
   add(node: NodeId, slot: number, digest: string, voters: readonly NodeId[]): void {
     if (slot <= this.judgedSlot) return;
     if (this.openSlots.size >= MAX_OPEN_SLOTS) this.openSlots.clear();
-    const digests = getOrAdd(this.openSlots, slot, () => new Map<NodeId, string>()).set(node, digest);
+    const digests = this.openSlots
+      .getOrInsertComputed(slot, () => new Map<NodeId, string>())
+      .set(node, digest);
     const isOutvoted = this.judge(digests, voters);
     if (isOutvoted !== undefined) this.recordVerdict(slot, isOutvoted);
   }

@@ -1,5 +1,4 @@
 /** Stand-ins for a user's state, through which a query cannot change that state. */
-import { getOrAdd } from '../../../../src/support/collections.ts';
 import { isPlain } from './state-guards.ts';
 
 const isObject = (value: unknown): value is object => typeof value === 'object' && value !== null;
@@ -14,7 +13,9 @@ function refuseChange(): never {
 export function createReadOnlyView<State>(state: State): State {
   const views = new Map<object, object>();
   const viewOf = (value: unknown): unknown =>
-    isObject(value) && isPlain(value) ? getOrAdd(views, value, () => createProxy(value, viewOf)) : value;
+    isObject(value) && isPlain(value)
+      ? views.getOrInsertComputed(value, () => createProxy(value, viewOf))
+      : value;
   return viewOf(state) as State;
 }
 

@@ -3,7 +3,6 @@
  * (../contracts/pulse.ts). Timers alone cannot: they would repeat a message that is still on its way, which makes the link
  * slower still, and would start an election because the heartbeats wait behind that message.
  */
-import { getOrAdd } from '../../../../src/support/collections.ts';
 import type { Clock, NodeId, PeerMessage, Transport } from '../contracts/interfaces.ts';
 import { countPayloadChars, LARGE_MESSAGE_CHARS } from '../contracts/payload.ts';
 import type { Pulse } from '../contracts/pulse.ts';
@@ -199,7 +198,7 @@ export class FlowControl {
   }
 
   private peerOf(id: NodeId): Peer {
-    return getOrAdd(this.peers, id, () => new Peer());
+    return this.peers.getOrInsertComputed(id, () => new Peer());
   }
 
   private sendPulses(now: number, intervalMs: number): void {
