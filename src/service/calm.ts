@@ -86,16 +86,17 @@ export class Calm {
       },
     );
 
-    const { id, members } = cluster.change;
-    // The second round undoes an earlier change that was still on its way.
-    for (let round = 0; id > 0 && round < 2 && !cluster.hasEnded; round++) {
-      await this.expect(
-        'recovers',
-        clients.changeMembers(members),
-        () => `the members do not become ${formatList(members)}`,
-      );
-      if (round === 0) await world.wait(world.toMs(SETTLING));
-    }
+    const { id, members, isDone } = cluster.change;
+    // The operator believes `done`, unless an earlier change may still be on its way. Asking twice undoes that one.
+    const isBelieved = isDone && id <= 1;
+    const askForMembers = async () => {
+      if (isBelieved || cluster.hasEnded) return;
+      const describe = () => `the members do not become ${formatList(members)}`;
+      await this.expect('recovers', clients.changeMembers(members), describe);
+    };
+    await askForMembers();
+    if (id > 0) await world.wait(world.toMs(SETTLING));
+    await askForMembers();
     await world.wait(0);
     if (cluster.hasEnded) return;
     for (const machine of cluster.machines.values()) if (!members.includes(machine.id)) world.crash(machine);

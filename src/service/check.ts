@@ -7,15 +7,15 @@ import { Calm, LATER_PROPERTIES } from './calm.ts';
 import { Cluster } from './cluster.ts';
 import { MAX_UNKNOWN_WRITES } from './judge.ts';
 import { parseService, type Subject } from './options.ts';
+import { drawPlan, type Plan } from './plan.ts';
 import { formatFailure, formatSample, SavedRun, type ServiceReport } from './report.ts';
 import { type Failure, type Outcome, run, type Scenario } from './run.ts';
 import { shrinkFailure } from './shrink.ts';
-import { drawPlan, type Plan } from './storm.ts';
 import { MAX_STEPS_PER_RUN } from './world.ts';
 
 /** The seeds of a check are this far apart, so that the seeds 1 and 2 give different runs. */
 const SEED_STRIDE = 1_000_003;
-const PILOT_RUNS = 5;
+const PILOT_RUNS = 11;
 /** A pilot run waits this many times the shortest failover time for a reply, which is two minutes. */
 const PILOT_PATIENCE = 1200;
 const MIN_FAILOVER_MS = 100;

@@ -55,6 +55,14 @@ export class Clients {
     return () => cluster.subject.drawInput(new Chance(seed, /* stream */ 0), `v${this.nextOperation}`);
   }
 
+  /** Draws a kind of input that probably changes the state. */
+  drawWrite(): InputKind {
+    let kind = this.drawInput();
+    for (let tries = 0; tries < 10 && this.world.cluster.subject.reads.includes(kind()); tries++)
+      kind = this.drawInput();
+    return kind;
+  }
+
   drawRead(): InputKind | undefined {
     const read = this.world.chance.pick(this.world.cluster.subject.reads);
     return read === undefined ? undefined : () => read;
@@ -118,11 +126,7 @@ export class Clients {
     world.listeners.set(request.operation, (server) =>
       world.after(world.network.latency * world.chance.fraction(), () => {
         const isRefused = world.cluster.operations.get(request.operation)!.refusal !== undefined;
-        if (!isRefused) {
-          world.replies += 1;
-          this.latestReplyAt = world.now;
-          world.latestReplier = server;
-        }
+        if (!isRefused) this.latestReplyAt = world.now;
         if (client.open !== request) return;
         client.open = undefined;
         client.server = server;

@@ -12,6 +12,8 @@ import type { ServiceProperty } from './types.ts';
 /** The random streams of a seed. Each step has a stream of its own, so that removing a step changes no other step. */
 export const STREAMS = { plan: 0, clocks: 1, network: 2, events: 3, shrinking: 4, firstStep: 16 } as const;
 
+const HASTY_RANGE = 1 / 32;
+
 const USED_OUTSIDE_STEPS =
   "a host is used outside its server's steps; expected servers and their restarts to share no variable, and to wait only for their hosts";
 
@@ -41,7 +43,7 @@ export interface Operation {
 /** Decides when messages arrive, timers fire and syncs complete. */
 export interface Driver extends Pick<Surroundings, 'send' | 'onTimer' | 'onSync'> {
   /** Returns whether the reply to an operation, or its refusal, reaches the client. */
-  passesReply(operation: number, step: Step): boolean;
+  passesReply(operation: number, step: Step, isRefusal: boolean): boolean;
 }
 
 export class Cluster {
@@ -74,8 +76,11 @@ export class Cluster {
     const ids = Array.from({ length: setup.members + setup.spares }, (_, index) => `s${index + 1}`);
     this.machines = new Map(ids.map((id) => [id, new Machine(id, this.scheduler)]));
     const chance = new Chance(setup.seed, STREAMS.clocks);
+    // A lease is at most risk if its holder's clock is slow and all other clocks are fast.
+    const slowest = chance.oneOf(ids);
+    const isExtreme = chance.happens(0.7);
     for (const machine of this.machines.values())
-      machine.rate = 1 + subject.maxDrift * chance.oneOf([0, 1, chance.fraction()]);
+      machine.rate = 1 + subject.maxDrift * (isExtreme ? +(machine.id !== slowest) : chance.fraction());
     this.change = { id: 0, members: ids.slice(0, setup.members), isDone: true };
     this.confirmedMembers = this.change.members;
     this.effects = isExplained ? new Map() : undefined;
@@ -187,7 +192,7 @@ export class Cluster {
     const end = (output: string | undefined) => {
       const step = this.findRunningStep(machine, incarnation);
       if (operation.returned !== null || step.lostReplies?.includes(id)) return;
-      const isHeard = this.driver.passesReply(id, step);
+      const isHeard = this.driver.passesReply(id, step, output === undefined);
       if (this.effects) {
         const name = `${client}#${operation.seq}`;
         const effect = output === undefined ? `refuses ${name}` : `replies ${output} to ${name}`;
@@ -232,7 +237,8 @@ export class Cluster {
     const { running } = this;
     if (!running) throw new InputError(USED_OUTSIDE_STEPS);
     running.chance ??= new Chance(this.setup.seed, STREAMS.firstStep + running.step.id);
-    return running.chance.fraction();
+    const isSmall = this.setup.isHasty && running.chance.happens(0.5);
+    return running.chance.fraction() * (isSmall ? HASTY_RANGE : 1);
   }
 
   private noteEffect(text: string): void {

@@ -42,12 +42,24 @@ export const settle = (): Promise<void> => new Promise((resolve) => process.next
 type Write = { readonly text: string; readonly replaces: boolean };
 
 class TextFile extends SimulatedFile<Write> {
+  /** What has happened since an `Observer` last looked. */
+  hasWritten = false;
+  hasSyncedRewrite = false;
+
   get recordCount(): number {
     return this.records.length;
   }
 
   write(write: Write): void {
     this.records.push(write);
+    this.hasWritten = true;
+  }
+
+  override markSynced(recordCount: number): void {
+    this.hasSyncedRewrite ||= this.records
+      .slice(this.syncedCount, recordCount)
+      .some(({ replaces }) => replaces);
+    super.markSynced(recordCount);
   }
 
   read(): string {

@@ -8,7 +8,7 @@ import type { Service } from './types.ts';
 /** The size of the largest cluster, with its spare servers. */
 export const MAX_SERVERS = 7;
 /** Small clusters are the most likely, because their runs are short and show most bugs. */
-const DEFAULT_SIZES = [1, 2, 3, 3, 3, 3, 3, 3, 3, 3, 4, 5, 5, 6, 7];
+const DEFAULT_SIZES = [1, 2, 4, 5, 5, 6, 7, ...Array<number>(18).fill(3)];
 const ARBITRARY_SAMPLES = 1000;
 /** An input counts as a read if it never changes the model's state in these many walks of this length. */
 const MODEL_WALKS = 50;

@@ -3,9 +3,10 @@ import { Calm, type LaterProperty, PATIENCE } from './calm.ts';
 import { Cluster, type Violation } from './cluster.ts';
 import { type Judgement, judge } from './judge.ts';
 import type { Subject } from './options.ts';
+import type { Plan } from './plan.ts';
 import { Script } from './script.ts';
 import type { Setup, Step } from './steps.ts';
-import { type Plan, Storm } from './storm.ts';
+import { Storm } from './storm.ts';
 
 export interface Scenario {
   readonly setup: Setup;
@@ -39,7 +40,7 @@ export async function run(subject: Subject, scenario: Scenario): Promise<Outcome
   let stepsBeforeCalm = 0;
   await cluster.watch(async () => {
     if (script) await new Script(cluster, scenario.isLoose ?? false).run(script);
-    if (plan && !cluster.hasEnded) await new Storm(cluster, plan).run(scenario.maxSteps);
+    if (plan && !cluster.hasEnded) await new Storm(cluster, plan, scenario.maxSteps).run();
     if (!lastProperty || cluster.hasEnded) return;
     stepsBeforeCalm = cluster.steps.length;
     calm = new Calm(cluster, scenario.patience ?? PATIENCE);

@@ -3,9 +3,9 @@ import { Chance } from '../simulation/chance.ts';
 import { shrinkList } from '../simulation/shrink.ts';
 import { STREAMS } from './cluster.ts';
 import type { Subject } from './options.ts';
+import type { Plan } from './plan.ts';
 import { type Failure, run, type Scenario } from './run.ts';
 import type { Step } from './steps.ts';
-import type { Plan } from './storm.ts';
 
 /** A longer run is worth a search for another run that fails sooner. */
 const SHORT_RUN_STEPS = 35;

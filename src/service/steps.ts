@@ -42,5 +42,7 @@ export const Setup = z.object({
   /** The number of further servers, which a change of members may add. */
   spares: z.int().min(0).max(MAX_SERVERS),
   failoverMs: z.number().positive(),
+  /** Whether many of the servers' random numbers are near 0, which makes random timeouts short and nearly equal. */
+  isHasty: z.boolean().optional(),
 });
 export type Setup = z.infer<typeof Setup>;

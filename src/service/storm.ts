@@ -1,137 +1,151 @@
-/**
- * The first part of a run, in which clients work while faults strike. Each run has only some kinds of fault, and its
- * own rates (Groce et al., Swarm testing, 2012). No fault knows the protocol.
- */
-import { Chance } from '../simulation/chance.ts';
+/** The first part of a run, in which clients work while faults strike. */
 import { type Client, Clients } from './clients.ts';
-import { type Cluster, STREAMS } from './cluster.ts';
+import type { Cluster } from './cluster.ts';
+import { Faults } from './faults.ts';
 import { MAX_UNKNOWN_WRITES } from './judge.ts';
 import type { Machine } from './machine.ts';
-import { MAX_SERVERS, type Subject } from './options.ts';
-import type { Setup } from './steps.ts';
+import type { Plan } from './plan.ts';
+import { Observer, type Sign } from './signs.ts';
+import type { Event } from './steps.ts';
 import { World } from './world.ts';
 
-const FAULTS = ['isolate', 'split', 'links', 'crash', 'restarts', 'pause', 'disk', 'members'] as const;
-type Fault = (typeof FAULTS)[number];
-
-/** The probabilities of the choices of a fault. */
-const ODDS = { aimsAtReplier: 0.6, followsAtOnce: 0.6, holdsMessages: 0.3, cutsClients: 0.5, cutsLink: 0.35 };
-
-/** All durations are multiples of the failover time. */
-export interface Plan extends Setup {
-  readonly kinds: readonly Fault[];
-  readonly faults: number;
-  /** The probability that a fault waits for replies, since it tests little in a cluster that is down. */
-  readonly patience: number;
-  /** The probabilities that a cut ends the earlier cuts, and that several kinds of fault strike together. */
-  readonly healing: number;
-  readonly together: number;
-  readonly clients: number;
-  /** How long a client waits between requests, and before its first retry. */
-  readonly think: number;
-  readonly retry: number;
-  /** The probabilities that a client changes its server, and that a reply makes probes read at every server. */
-  readonly roaming: number;
-  readonly probing: number;
-  readonly latency: number;
-  readonly loss: number;
-  readonly duplication: number;
-  readonly rates: World['rates'];
-}
-
-export function drawPlan(
-  subject: Subject,
-  seed: number,
-  failoverMs: number,
-  canChangeMembers: boolean,
-): Plan {
-  const chance = new Chance(seed, STREAMS.plan);
-  const drawRate = (max: number) => (chance.happens(0.5) ? 0 : chance.spanning(max / 30, max));
-  const members = chance.oneOf(subject.servers);
-  const kinds = FAULTS.filter((kind) => chance.happens(0.5) && (canChangeMembers || kind !== 'members'));
-  return {
-    seed,
-    failoverMs,
-    members,
-    spares: kinds.includes('members') ? Math.min(MAX_SERVERS - members, chance.nextIntBelow(4)) : 0,
-    kinds,
-    faults: kinds.length === 0 ? 0 : Math.floor(chance.spanning(10, 40)),
-    patience: chance.oneOf([0, 0.3, 0.6, 1]),
-    healing: chance.oneOf([0, 0.5, 1]),
-    together: chance.oneOf([0, 0.5, 1]),
-    clients: subject.sessions ? 2 + chance.nextIntBelow(4) : 2,
-    think: chance.spanning(0.03, 1),
-    retry: chance.spanning(0.05, 0.5),
-    roaming: chance.oneOf([0, 0.2, 1]),
-    // Probes show stale reads, but make a run long.
-    probing: chance.happens(0.5) ? 0 : chance.oneOf([0.1, 0.3, 1]),
-    latency: chance.spanning(0.005, 0.08),
-    loss: drawRate(0.3),
-    duplication: drawRate(0.2),
-    rates: {
-      delays: drawRate(0.3),
-      echoes: drawRate(0.3),
-      slowSyncs: drawRate(0.5),
-      lostReplies: drawRate(0.5),
-    },
-  };
-}
+/** An aimed fault waits for a sign, but at most for so many replies. Without a sign, it strikes at the reply. */
+const AIMS: readonly { readonly sign?: Sign; readonly replies: number }[] = [
+  { replies: 1 },
+  { replies: 1 },
+  { sign: 'takeover', replies: 1 },
+  { sign: 'takeover', replies: 1 },
+  { sign: 'rare', replies: 6 },
+  { sign: 'rewrite', replies: 6 },
+  { sign: 'write', replies: 6 },
+];
+/** The probabilities that a fault lets a sign pass, that it hits the server of the sign, and that a restart after a sign keeps all writes. */
+const ODDS = { skipsSign: 0.5, hitsSignaller: 0.5, keepsWrites: 0.7 };
+/** More restarts between two faults would only keep the cluster down. */
+const MAX_RESTARTS_AFTER_SIGNS = 4;
 
 export class Storm {
   private readonly plan: Plan;
+  private readonly maxSteps: number;
   private readonly world: World;
   private readonly clients: Clients;
-  private readonly machines: readonly Machine[];
+  private readonly faults: Faults;
+  private readonly observer = new Observer();
+  private readonly servers: readonly string[];
   private readonly workers: readonly Client[];
   private readonly probes: { readonly client: Client; sentAt: number }[];
-  private readonly restorers: (() => void)[] = [];
+  private readonly visitor: { readonly client: Client; restsUntil: number };
+  private restartsSinceFault = 0;
+  /** The sign for which the next fault waits, and the server that has given it. */
+  private aim: { readonly sign?: Sign | undefined; signaller?: Machine } = {};
 
-  constructor(cluster: Cluster, plan: Plan) {
+  /** @param maxSteps ends the storm early */
+  constructor(cluster: Cluster, plan: Plan, maxSteps = Infinity) {
     const world = new World(cluster);
+    const clients = new Clients(world, world.toMs(plan.retry));
     this.plan = plan;
+    this.maxSteps = maxSteps;
     this.world = world;
-    this.machines = [...cluster.machines.values()];
-    this.clients = new Clients(world, world.toMs(plan.retry));
-    this.workers = Array.from({ length: plan.clients }, () => this.clients.create(this.drawMachine().id));
-    this.probes = this.machines.map(({ id }) => ({ client: this.clients.create(id), sentAt: 0 }));
+    this.clients = clients;
+    this.servers = [...cluster.machines.keys()];
+    this.workers = Array.from({ length: plan.clients }, () =>
+      clients.create(world.chance.oneOf(this.servers)),
+    );
+    this.probes = this.servers.map((id) => ({ client: clients.create(id), sentAt: 0 }));
+    this.visitor = { client: clients.create(this.servers[0]!), restsUntil: 0 };
+    const names = this.workers.map(({ name }) => name);
+    this.faults = new Faults(world, plan, clients, names);
     world.rates = plan.rates;
-    world.timeUnitMs = plan.failoverMs;
+    world.syncMs = world.toMs(plan.sync);
     world.network.latency = world.toMs(plan.latency);
     world.network.loss = plan.loss;
     world.network.duplication = plan.duplication;
+    world.afterStep = (machine, event, sentCount) => this.react(machine, event, sentCount);
   }
 
-  /** @param maxSteps ends the storm early */
-  async run(maxSteps = Infinity): Promise<void> {
+  async run(): Promise<void> {
     const { world, plan } = this;
-    const { chance } = world;
-    const isOver = () =>
-      this.clients.unknownWrites > MAX_UNKNOWN_WRITES || world.cluster.steps.length >= maxSteps;
-    for (const machine of this.machines) world.start(machine);
+    const { chance, cluster } = world;
+    for (const machine of cluster.machines.values()) world.start(machine);
     for (const worker of this.workers) this.work(worker);
-    for (let count = 0; count < plan.faults && !isOver(); count++) {
-      const replies =
-        world.replies + (chance.happens(plan.patience) ? Math.floor(chance.spanning(1, 12)) : 0);
-      await world.runUntil(() => world.replies >= replies || isOver(), world.toMs(4));
-      await world.runUntil(
-        isOver,
-        chance.happens(ODDS.followsAtOnce) ? 0 : world.toMs(chance.spanning(0.01, 2)),
-      );
-      const kinds = chance.happens(plan.together)
-        ? plan.kinds.filter(() => chance.happens(0.5))
-        : [chance.oneOf(plan.kinds)];
-      for (const kind of kinds) if (!world.cluster.hasEnded) this.inflict(kind);
+    for (let count = 0; count < plan.faults && !this.isOver; count++) {
+      if (chance.happens(plan.patience)) await this.wait(4, Math.floor(chance.spanning(1, 12)));
+      if (chance.happens(plan.resting)) await this.wait(chance.spanning(0.01, 2));
+      const target = chance.happens(plan.aiming) ? await this.takeAim() : undefined;
+      const drawn = plan.kinds.filter(() => chance.happens(0.5));
+      const kinds = chance.happens(plan.together) && drawn.length > 0 ? drawn : [chance.oneOf(plan.kinds)];
+      for (const kind of kinds) if (!cluster.hasEnded) this.faults.inflict(kind, target);
+      this.restartsSinceFault = 0;
     }
-    await world.runUntil(isOver, world.toMs(3));
+    await this.wait(3);
+  }
+
+  private get isOver(): boolean {
+    return (
+      this.clients.unknownWrites > MAX_UNKNOWN_WRITES || this.world.cluster.steps.length >= this.maxSteps
+    );
+  }
+
+  /** Runs for at most so many failover times and replies, and until the awaited sign. */
+  private async wait(failovers: number, replies = Infinity): Promise<void> {
+    const { world, aim } = this;
+    const lastReply = world.replies + replies;
+    const isDone = () => aim.signaller !== undefined || world.replies >= lastReply || this.isOver;
+    await world.runUntil(isDone, world.toMs(failovers));
+  }
+
+  /** Waits for a telling moment, and returns the server that the fault must hit, if any. */
+  private async takeAim(): Promise<Machine | undefined> {
+    const { chance } = this.world;
+    const { sign, replies } = chance.oneOf(AIMS);
+    this.aim = { sign };
+    await this.wait(3, replies);
+    const { signaller } = this.aim;
+    this.aim = {};
+    return sign === 'takeover' || chance.happens(ODDS.hitsSignaller) ? signaller : undefined;
+  }
+
+  private react(machine: Machine, event: Event, sentCount: number): void {
+    const { world, plan, aim } = this;
+    const { chance } = world;
+    const signs = this.observer.observe(machine, event, sentCount);
+    if (signs.length === 0) return;
+    if (plan.echoesAtStart && signs.includes('start')) world.echoEveryKind(machine);
+    const maySkip = aim.sign !== 'takeover';
+    if (aim.sign && signs.includes(aim.sign) && !(maySkip && chance.happens(ODDS.skipsSign)))
+      aim.signaller = machine;
+    const hasActed = sentCount > 0 || signs.includes('write');
+    if (plan.hasVisitor && hasActed && signs.includes('rare') && event.type !== 'request')
+      this.visit(machine.id);
+    if (plan.sparesReplier && machine.id === world.latestReplier) return;
+    if (this.restartsSinceFault >= MAX_RESTARTS_AFTER_SIGNS) return;
+    if (!(plan.restartSign && signs.includes(plan.restartSign) && chance.happens(plan.restartRate))) return;
+    this.restartsSinceFault += 1;
+    world.restart(machine, chance.happens(ODDS.keepsWrites) ? { keeps: 1 } : {});
   }
 
   private work(client: Client): void {
-    const { world, plan } = this;
-    if (world.chance.happens(plan.roaming)) client.server = this.drawMachine().id;
-    this.clients.call(client, this.clients.drawInput(), () => {
+    const { world, plan, clients } = this;
+    if (world.chance.happens(plan.roaming)) client.server = world.chance.oneOf(this.servers);
+    clients.call(client, (plan.isReadOnly && clients.drawRead()) || clients.drawInput(), () => {
       world.after(world.toMs(plan.think) * world.chance.fraction(), () => this.work(client));
       if (world.chance.happens(plan.probing)) this.probe();
     });
+  }
+
+  /** A rare step may have made the server the leader. Its first write then makes the old leader's state stale. */
+  private visit(server: string): void {
+    const { world, visitor, clients } = this;
+    const { client } = visitor;
+    if (world.now < visitor.restsUntil) return;
+    client.server = server;
+    if (client.open) world.send(server, client.open);
+    else
+      clients.send(client, clients.drawWrite(), (isRefused) => {
+        if (isRefused) return;
+        visitor.restsUntil = world.now + world.toMs(0.3);
+        this.probe();
+      });
   }
 
   /** A probe never repeats its read, because only a recent request can show that a reply is stale. */
@@ -143,76 +157,5 @@ export class Storm {
       probe.sentAt = world.now;
       this.clients.send(probe.client, read);
     }
-  }
-
-  private inflict(fault: Fault): void {
-    const { world } = this;
-    const { chance, cluster } = world;
-    // The server that has replied last is probably the leader.
-    const victim = chance.happens(ODDS.aimsAtReplier)
-      ? cluster.machines.get(world.latestReplier)!
-      : this.drawMachine();
-    const ms = world.toMs(chance.spanning(0.5, 8));
-    const side = this.machines.filter(() => chance.happens(0.5)).map(({ id }) => id);
-    switch (fault) {
-      case 'isolate': {
-        const way = chance.oneOf(['both', 'both', 'out', 'in']);
-        this.cut(
-          ms,
-          (from, to) => (way !== 'in' && from === victim.id) || (way !== 'out' && to === victim.id),
-        );
-        break;
-      }
-      case 'split':
-        this.cut(ms, (from, to) => side.includes(from) !== side.includes(to));
-        break;
-      case 'links':
-        this.cut(ms, () => chance.happens(ODDS.cutsLink));
-        break;
-      case 'crash':
-        this.restart(victim, chance.oneOf([0, ms]));
-        break;
-      case 'restarts':
-        for (const id of side) this.restart(cluster.machines.get(id)!, 0);
-        break;
-      case 'pause':
-        victim.pause(world.now + ms);
-        break;
-      case 'disk':
-        world.diskHangsUntil.set(victim, world.now + ms);
-        break;
-      case 'members':
-        if (cluster.subject.servers.includes(side.length)) this.clients.changeMembers(side);
-    }
-  }
-
-  private restart(machine: Machine, downMs: number): void {
-    this.world.crash(machine);
-    this.world.start(machine, downMs);
-  }
-
-  /** A cut either drops the messages of its links, or holds them until it ends. */
-  private cut(ms: number, isCut: (from: string, to: string) => boolean): void {
-    const { world } = this;
-    if (world.chance.happens(this.plan.healing)) {
-      for (const restore of this.restorers.splice(0)) restore();
-      world.heldUntil.clear();
-    }
-    const servers = this.machines.map(({ id }) => id);
-    const clients = world.chance.happens(ODDS.cutsClients) ? this.workers.map(({ name }) => name) : [];
-    const pairs = [...servers, ...clients].flatMap((from) =>
-      servers.filter((to) => to !== from && isCut(from, to)).map((to) => [from, to] as const),
-    );
-    if (world.chance.happens(ODDS.holdsMessages)) {
-      for (const pair of pairs) world.heldUntil.set(pair.join(' '), world.now + ms);
-      return;
-    }
-    const restore = world.network.cut(pairs);
-    this.restorers.push(restore);
-    world.after(ms, restore);
-  }
-
-  private drawMachine(): Machine {
-    return this.world.chance.oneOf(this.machines);
   }
 }

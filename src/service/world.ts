@@ -3,18 +3,34 @@ import { Chance } from '../simulation/chance.ts';
 import { Network } from '../simulation/network.ts';
 import { type Cluster, type Driver, STREAMS } from './cluster.ts';
 import { type Machine, settle, type Timer } from './machine.ts';
+import { findKind } from './signs.ts';
 import type { Event, EventOf, Step } from './steps.ts';
 
 export const MAX_STEPS_PER_RUN = 1_000_000;
 
-/** These durations are multiples of `timeUnitMs`. Each is drawn from its range. */
+/** These durations are multiples of the failover time. Each is drawn from its range. */
 const DURATIONS = {
-  sync: [0.002, 0.02],
   slowSync: [0.03, 1],
   lateMessage: [0.05, 5],
   echo: [0.01, 5],
 } as const;
 const HEALTHY_LATENCY_MS = 0.5;
+const HEALTHY_SYNC_MS = 2;
+/** Each kind of message draws one of these for the whole run. */
+const FATES = ['late', 'late', 'lost', 'fine', 'fine', 'fine', 'fine', 'fine'] as const;
+
+const NO_RATES = {
+  /** A message is very late. */
+  delays: 0,
+  /** A message meets the fate of its kind. */
+  unluckyKinds: 0,
+  /** A message brings back an old message. */
+  echoes: 0,
+  slowSyncs: 0,
+  lostReplies: 0,
+};
+/** The probabilities of the faults that may strike at any time. */
+export type Rates = Readonly<typeof NO_RATES>;
 
 type Packet = EventOf<'receive' | 'request'>;
 
@@ -24,19 +40,23 @@ export class World implements Driver {
   readonly cluster: Cluster;
   readonly chance: Chance;
   readonly network: Network<Packet>;
-  /** The probabilities that a message is very late, that it brings back an old message, that a sync is slow, and that a reply is lost. */
-  rates = { delays: 0, echoes: 0, slowSyncs: 0, lostReplies: 0 };
-  /** A storm sets this to the failover time. A healthy disk is fast, however long a failover takes. */
-  timeUnitMs = 100;
+  rates: Rates = NO_RATES;
+  /** The longest time of a sync that is not slow. */
+  syncMs = HEALTHY_SYNC_MS;
+  /** Is called after each step, with the number of messages that the step has sent. */
+  afterStep: ((machine: Machine, event: Event, sentCount: number) => void) | undefined;
   /** The times until which links hold their messages back, and until which disks hang. */
   readonly heldUntil = new Map<string, number>();
   readonly diskHangsUntil = new Map<Machine, number>();
-  /** The number of replies that clients have heard, and the server that gave the latest. */
+  /** The number of replies that reach clients, and the server that gave the latest. */
   replies = 0;
   latestReplier: string;
   /** Is called when the client of an operation hears from a server. */
   readonly listeners = new Map<number, (server: string) => void>();
-  private readonly delivered = new Map<string, Packet[]>();
+  /** The packets that were sent, by receiver, sender and kind. Echoes draw a kind first, so rare kinds return too. */
+  private readonly sent = new Map<string, Map<string, Map<number, Packet[]>>>();
+  private readonly fates = new Map<number, (typeof FATES)[number]>();
+  private sentCount = 0;
   /** The incarnations whose disks are busy. */
   private readonly syncing = new Map<Machine, number>();
 
@@ -45,10 +65,7 @@ export class World implements Driver {
     this.cluster = cluster;
     this.chance = new Chance(cluster.setup.seed, STREAMS.events);
     this.latestReplier = cluster.change.members[0]!;
-    const deliver = (from: string, to: string, packet: Packet) => {
-      if (this.rates.echoes > 0) this.delivered.getOrInsert(`${from} ${to}`, []).push(packet);
-      this.enter(cluster.machines.get(to)!, packet);
-    };
+    const deliver = (_: string, to: string, packet: Packet) => this.enter(cluster.machines.get(to)!, packet);
     this.network = new Network(cluster.scheduler, new Chance(cluster.setup.seed, STREAMS.network), deliver);
     this.network.latency = HEALTHY_LATENCY_MS;
     cluster.driver = this;
@@ -74,13 +91,21 @@ export class World implements Driver {
     const { chance, rates } = this;
     const from = senderOf(packet);
     const heldMs = this.heldUntil.size === 0 ? 0 : (this.heldUntil.get(`${from} ${to}`) ?? 0) - this.now;
-    const lateMs = chance.happens(rates.delays) ? this.draw('lateMessage') : 0;
-    this.network.send(from, to, packet, Math.max(0, heldMs) + lateMs);
+    const kind = packet.type === 'receive' ? findKind(packet.message) : 0;
+    const isUnlucky = packet.type === 'receive' && chance.happens(rates.unluckyKinds);
+    const fate = isUnlucky ? this.fates.getOrInsertComputed(kind, () => chance.oneOf(FATES)) : 'fine';
+    const lateMs = fate === 'late' || chance.happens(rates.delays) ? this.draw('lateMessage') : 0;
+    if (fate !== 'lost') this.network.send(from, to, packet, Math.max(0, heldMs) + lateMs);
+    this.sentCount += 1;
+    if (rates !== NO_RATES)
+      this.listSent(from, to)
+        .getOrInsertComputed(kind, () => [])
+        .push(packet);
     if (!chance.happens(rates.echoes)) return;
     // An old copy was already past any cut. In the other direction, it looks like a response to the new message.
     const [source, target] = chance.happens(0.5) ? [from, to] : [to, from];
-    const echo = chance.pick(this.delivered.get(`${source} ${target}`) ?? []);
-    if (echo) this.after(this.draw('echo'), () => this.enter(this.cluster.machines.get(target)!, echo));
+    const packets = chance.pick([...this.listSent(source, target).values()]);
+    if (packets) this.echo(target, packets, this.draw('echo'));
   }
 
   onTimer(machine: Machine, timer: Timer): void {
@@ -96,13 +121,18 @@ export class World implements Driver {
     this.syncing.set(machine, incarnation);
     const event = { type: 'sync', cause: syncs.at(-1)!.cause } as const;
     const hangMs = Math.max(0, (this.diskHangsUntil.get(machine) ?? 0) - this.now);
-    const ms = hangMs + this.draw(this.chance.happens(this.rates.slowSyncs) ? 'slowSync' : 'sync');
+    const isSlow = this.chance.happens(this.rates.slowSyncs);
+    const ms = hangMs + (isSlow ? this.draw('slowSync') : this.syncMs * this.chance.spanning(0.1, 1));
     this.after(ms, () => machine.isAlive(incarnation) && this.enter(machine, event));
   }
 
-  passesReply(operation: number, { server }: Step): boolean {
+  passesReply(operation: number, { server }: Step, isRefusal: boolean): boolean {
     // A lost reply of a service without sessions would only hide an outcome from the judge.
     if (this.cluster.subject.sessions && this.chance.happens(this.rates.lostReplies)) return false;
+    if (!isRefusal) {
+      this.replies += 1;
+      this.latestReplier = server;
+    }
     this.listeners.get(operation)?.(server);
     return true;
   }
@@ -127,9 +157,22 @@ export class World implements Driver {
     this.after(ms, () => machine.isUp || this.cluster.take(machine, { type: 'start' }));
   }
 
-  crash(machine: Machine): void {
-    const keeps = this.chance.oneOf([0, 0, 1, this.chance.fraction(), this.chance.fraction()]);
+  /** Soon delivers an old message again for most senders and kinds. */
+  echoEveryKind({ id }: Machine): void {
+    const { chance, cluster, network } = this;
+    for (const packets of cluster.machines.keys().flatMap((from) => this.listSent(from, id).values()))
+      if (chance.happens(0.7)) this.echo(id, packets, network.latency * chance.spanning(0.01, 1));
+  }
+
+  /** @param keeps the fraction of the unsynced writes that survives */
+  crash(machine: Machine, keeps?: number): void {
+    keeps ??= this.chance.oneOf([0, 0, 1, this.chance.fraction(), this.chance.fraction()]);
     if (machine.isUp) this.cluster.take(machine, { type: 'crash', keeps });
+  }
+
+  restart(machine: Machine, { downMs, keeps }: { downMs?: number; keeps?: number } = {}): void {
+    this.crash(machine, keeps);
+    this.start(machine, downMs);
   }
 
   /** Runs until `isDone` holds, and returns false if the time is up before that. Also stops at a violation. */
@@ -142,8 +185,12 @@ export class World implements Driver {
     while (!cluster.hasEnded && !isDone()) {
       if (isLate) return false;
       const stepCount = cluster.steps.length;
+      this.sentCount = 0;
       cluster.scheduler.runNext();
-      if (cluster.steps.length > stepCount) await settle();
+      const step = cluster.steps[stepCount];
+      if (step) await settle();
+      if (step && !cluster.hasEnded)
+        this.afterStep?.(cluster.machines.get(step.server)!, step.event, this.sentCount);
       cluster.isTooLong = stepCount + cluster.scheduler.size > MAX_STEPS_PER_RUN;
     }
     return true;
@@ -155,6 +202,16 @@ export class World implements Driver {
 
   private draw(duration: keyof typeof DURATIONS): number {
     const [min, max] = DURATIONS[duration];
-    return this.timeUnitMs * this.chance.spanning(min, max);
+    return this.toMs(this.chance.spanning(min, max));
+  }
+
+  /** Delivers one of the packets again. Recent ones are the most likely. */
+  private echo(to: string, packets: readonly Packet[], ms: number): void {
+    const packet = packets.at(-Math.floor(this.chance.spanning(1, packets.length + 1)))!;
+    this.after(ms, () => this.enter(this.cluster.machines.get(to)!, packet));
+  }
+
+  private listSent(from: string, to: string): Map<number, Packet[]> {
+    return this.sent.getOrInsertComputed(to, () => new Map()).getOrInsertComputed(from, () => new Map());
   }
 }

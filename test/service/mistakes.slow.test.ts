@@ -2,7 +2,15 @@ import { describe, expect, test } from 'vitest';
 import { assertFixed, assertService } from '../../src/index.ts';
 import { budget } from '../budget.ts';
 import { temporaryFile } from '../cli/run.ts';
-import { type Any, createCounter, createLocks, createRegister, failureOf, lockMutants } from './services.ts';
+import {
+  type Any,
+  createCounter,
+  createLocks,
+  createRaft,
+  createRegister,
+  failureOf,
+  lockMutants,
+} from './services.ts';
 
 const STALLS: Record<string, string> = {
   'p-no-accept-resend': 'recovers',
@@ -50,6 +58,30 @@ describe('a lock service on Multi-Paxos', () => {
     expect((await assertFixed(file, createLocks())).replayed).toBeGreaterThan(5);
     // The saved steps no longer show this mistake, but the runs that branch off from them do.
     await expect(assertFixed(file, createLocks('s-snapshot-omits-sessions'))).rejects.toThrow('still fails');
+  });
+});
+
+describe('a counter on Raft', () => {
+  test.each([false, true])('passes if hasLeases is %s', async (hasLeases) => {
+    const service = {
+      ...createRaft({ hasLeases }),
+      quiet: true,
+      ...budget({ ci: { runs: 300 }, night: {} }),
+    };
+    expect((await assertService(service)).verdict).toBe('sampled');
+  });
+
+  test.each([
+    ['install-drops-suffix', 'linearizable'],
+    ['compaction-drops-vote', 'linearizable'],
+    ['commits-old-term', 'linearizable'],
+    ['no-sync-at-start', 'linearizable'],
+    ['done-at-once', 'recovers'],
+    ['restart-forgets-lease', 'linearizable'],
+    ['lease-ignores-drift', 'linearizable'],
+  ])('fails the default check with the mistake %s', async (mistake, property) => {
+    const service = createRaft({ hasLeases: mistake.includes('lease'), mistakes: [mistake] });
+    expect((await failureOf(service)).report.violation?.property).toBe(property);
   });
 });
 

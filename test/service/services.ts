@@ -20,6 +20,10 @@ export const createRegister: (mistake?: string) => Service = load(
   join(FIXTURES, 'register.ts'),
 ).createRegister;
 
+export const createRaft: (options?: { hasLeases?: boolean; mistakes?: string[] }) => Service = load(
+  join(FIXTURES, 'raft.ts'),
+).createRaft;
+
 export function createLocks(mutant?: string): Service {
   if (!mutant) return load(join(FIXTURES, 'locks.ts')).default;
   const folder = temporaryFolder();
