@@ -212,16 +212,11 @@ function drawReconfigurations(
   return Array.from({ length: 1 + chance.nextIntBelow(MAX_RECONFIGURATIONS) }, () => {
     const toggledNode = chance.oneOf(allNodes);
     const otherVoters = voters.filter((node) => node !== toggledNode);
-    if (chance.happens(0.5)) voters = shuffle(chance, allNodes).slice(0, 1 + chance.nextIntBelow(nodeCount));
+    if (chance.happens(0.5)) voters = chance.shuffle(allNodes).slice(0, 1 + chance.nextIntBelow(nodeCount));
     else if (otherVoters.length < voters.length && otherVoters.length > 0) voters = otherVoters;
     else voters = [...otherVoters, toggledNode];
     return { at: chance.between(0, FAULT_PERIOD_MS), voters: [...voters].sort() };
   }).sort((a, b) => a.at - b.at);
-}
-
-function shuffle(chance: Chance, nodes: readonly NodeId[]): NodeId[] {
-  const rest = [...nodes];
-  return nodes.map(() => rest.splice(chance.nextIntBelow(rest.length), 1)[0]!);
 }
 
 /**
