@@ -16,6 +16,8 @@ import { MAX_STEPS_PER_RUN } from './world.ts';
 /** The seeds of a check are this far apart, so that the seeds 1 and 2 give different runs. */
 const SEED_STRIDE = 1_000_003;
 const PILOT_RUNS = 11;
+/** A pilot run that stalls is long. */
+const MAX_PILOT_STALLS = 5;
 /** A pilot run waits this many times the shortest failover time for a reply, which is two minutes. */
 const PILOT_PATIENCE = 1200;
 const MIN_FAILOVER_MS = 100;
@@ -42,7 +44,7 @@ async function pilot(
   const longest: number[] = [];
   let canChangeMembers = false;
   let stall = 'its messages never end';
-  for (let seed = 0; seed < PILOT_RUNS; seed++) {
+  for (let seed = 0, stalls = 0; seed < PILOT_RUNS && stalls < MAX_PILOT_STALLS; seed++) {
     const failoverMs = subject.failoverMs ?? MIN_FAILOVER_MS;
     const cluster = new Cluster(subject, { seed, members, spares: 0, failoverMs });
     await cluster.watch(async () => {
@@ -55,6 +57,7 @@ async function pilot(
         canChangeMembers,
         exception: { ...violation, length: script.length, scenario: { setup, script } },
       };
+    if (cluster.hasEnded) stalls += 1;
     stall = violation?.message ?? stall;
     canChangeMembers ||= cluster.machines.values().some(({ server }) => server?.changeMembers !== undefined);
   }
