@@ -4,7 +4,7 @@ import { InputError, LimitError, type PlaceFormatter, parseInput } from '../supp
 import { withLoopWatchdog } from '../support/loop-watchdog.ts';
 import { formatCount } from '../support/words.ts';
 import { Calm, LATER_PROPERTIES } from './calm.ts';
-import { Cluster } from './cluster.ts';
+import { Cluster, type Operation } from './cluster.ts';
 import { MAX_UNKNOWN_WRITES } from './judge.ts';
 import { parseService, type Subject } from './options.ts';
 import { drawPlan, type Plan } from './plan.ts';
@@ -101,6 +101,7 @@ export function assertService(service: unknown): Promise<ServiceReport> {
       sizes: [],
       steps: 0,
       replies: 0,
+      uncheckedReplies: 0,
       restarts: 0,
       memberChanges: 0,
       reached: {},
@@ -158,11 +159,17 @@ async function sample(subject: Subject, report: ServiceReport, canChangeMembers:
 const summarize = ({ cluster }: Outcome): string =>
   JSON.stringify([cluster.steps, [...cluster.operations.values().map(({ reply }) => reply?.output)]]);
 
+const countReplies = (operations: Iterable<Operation>): number =>
+  [...operations].filter(({ returned, refusal }) => returned !== null && !refusal).length;
+
 function addRun(report: ServiceReport, { cluster, judgement }: Outcome): void {
   report.runs += 1;
   if (!report.sizes.includes(cluster.setup.members)) report.sizes.push(cluster.setup.members);
   report.steps += cluster.steps.length;
-  report.replies += judgement.judged.filter(({ returned }) => returned !== null).length;
+  const checked = countReplies(judgement.judged);
+  report.replies += checked;
+  if (judgement.verdict !== 'violated')
+    report.uncheckedReplies += countReplies(cluster.operations.values()) - checked;
   for (const { incarnation } of cluster.machines.values()) report.restarts += Math.max(0, incarnation - 1);
   report.memberChanges += cluster.completedChanges;
   for (const label of cluster.labels) report.reached[label] = (report.reached[label] ?? 0) + 1;

@@ -5,7 +5,7 @@ import { escapeInvisible } from '../support/escape.ts';
 import { formatCount, formatInteger, formatList } from '../support/words.ts';
 import { LATER_PROPERTIES } from './calm.ts';
 import type { Cluster, Operation } from './cluster.ts';
-import { explain } from './judge.ts';
+import { explain, MAX_UNKNOWN_WRITES } from './judge.ts';
 import type { Subject } from './options.ts';
 import type { Failure, Outcome } from './run.ts';
 import { Setup, Step } from './steps.ts';
@@ -35,6 +35,8 @@ export interface ServiceReport {
   steps: number;
   /** The replies that were compared with the model. */
   replies: number;
+  /** The replies that came after too many writes with an unknown outcome. */
+  uncheckedReplies: number;
   restarts: number;
   memberChanges: number;
   /** For each label of `host.reached`, the number of runs that have reached it. */
@@ -70,6 +72,8 @@ export function formatSample(subject: Subject, report: ServiceReport, canChangeM
     ...changes,
   ];
   const omitted = [...subject.skip, ...(canChangeMembers ? [] : ['changes of members'])];
+  const lateReplies = `${formatCount(report.uncheckedReplies, 'reply', 'replies')} after more than ${MAX_UNKNOWN_WRITES} writes with an unknown outcome`;
+  if (report.uncheckedReplies > 0) omitted.push(lateReplies);
   const formatRows = (heading: string, rows: readonly string[]) =>
     rows.map((row, index) => `  ${(index === 0 ? `${heading}:` : '').padEnd(14)}${row}`);
   return toText([

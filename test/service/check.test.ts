@@ -42,6 +42,30 @@ test.each([
   expect((await assertService({ ...createCounter(), inputs, runs: 3 })).replies).toBeGreaterThan(20);
 });
 
+test('a pass counts the replies that come after too many unknown writes', async () => {
+  const log = vi.spyOn(console, 'log').mockImplementation(() => {});
+  const start = (host: Any) => ({
+    receive() {},
+    request: (_: Any, reply: Any) => host.random() < 0.7 && reply(null),
+  });
+  const apply = (self: Any) => void Object.assign(self, { count: Math.min(self.count + 1, 2) });
+  const model = { state: { count: 0 }, apply };
+  const service = {
+    start,
+    model,
+    inputs: ['add'],
+    sessions: false,
+    servers: [1],
+    runs: 10,
+    skip: ['recovers'],
+  };
+  const { uncheckedReplies } = await assertService(service as Any);
+  const [printed] = log.mock.lastCall!;
+  log.mockRestore();
+  expect(uncheckedReplies).toBeGreaterThan(0);
+  expect(printed).toContain(`${uncheckedReplies} replies after more than 6 writes with an unknown outcome`);
+});
+
 test('the model keeps the order of its keys, and no two requests share a unique text', async () => {
   const apply = (self: Any, key: string) => {
     self[key] = true;
