@@ -95,8 +95,10 @@ export async function withGoalRuns<S, M extends Envelope, E>(
       run: { ...(initial && { initial }), ...(mayBeLonger && { isShortest: false as const }), steps },
     };
   };
+  const searched = report.reached
+    .filter((row) => row.reached && wanted.includes(row.name))
+    .slice(0, options.maxGoalRuns);
   const reached = [];
-  for (const row of report.reached)
-    reached.push(row.reached && wanted.includes(row.name) ? await addRun(row) : row);
+  for (const row of report.reached) reached.push(searched.includes(row) ? await addRun(row) : row);
   return { ...report, reached };
 }

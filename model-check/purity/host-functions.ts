@@ -79,9 +79,16 @@ export function listHostFunctions(): HostFunction[] {
   ].flat();
 }
 
-/** A test may have removed a function. */
-const isFunctionOf = (owner: object, name: string): boolean =>
-  typeof (Object.getOwnPropertyDescriptor(owner, name)?.get ?? Reflect.get(owner, name)) === 'function';
+/** A test may have removed a function, or have put in a fake whose inherited getter refuses the fake as `this`. */
+function isFunctionOf(owner: object, name: string): boolean {
+  try {
+    return (
+      typeof (Object.getOwnPropertyDescriptor(owner, name)?.get ?? Reflect.get(owner, name)) === 'function'
+    );
+  } catch {
+    return false;
+  }
+}
 
 /** Takes the place of a call of a host function. `callReal` makes the call. */
 export type Interceptor = (

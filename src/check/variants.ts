@@ -4,7 +4,7 @@ import {
   concludeCheck,
   type Design,
   type InternalCheckOptions,
-  listKnownFields,
+  listRefutedWarnings,
   listWarnings,
   NO_EXCEPTION,
   PURITY_ASSUMED,
@@ -65,7 +65,7 @@ export type VariantSearch = (
 ) => Promise<Report>;
 
 /** These warnings suspect that a property cannot be violated. */
-const DOUBTS_OF_PROPERTY = ['constant-property', 'never-false', 'trivial-property', 'unknown-value'] as const;
+const DOUBTS_OF_PROPERTY = ['constant-property', 'never-false', 'trivial-property'] as const;
 
 /**
  * Checks the variants, and concludes each check once all are done. A warning says that something never happens, so it
@@ -84,7 +84,7 @@ export async function checkVariants(
     const report = await search({
       strict: false,
       onVariantExplored(explored) {
-        for (const field of listKnownFields(explored, check.system.actors)) refute('unknown-field', field);
+        for (const entry of listRefutedWarnings(explored, check.system.actors)) refuted.add(entry);
       },
     });
     for (const { name, tabulated } of report.rules) if (tabulated > 0) refute('unfired-rule', name);

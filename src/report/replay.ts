@@ -56,7 +56,8 @@ export function formatReplaySummary(
   if (outcome === 'violated')
     return `${start}: ${alsoChecked ? `another run violates ${violated}` : `${violated} is violated`}`;
   const passed = `${start}: this run no longer violates ${property}`;
-  if (outcome === 'incomplete') return `${passed}, but a check warns that ${facts}`;
+  if (outcome === 'incomplete')
+    return `${passed}, but a check warns that ${facts}. For a false alarm, add the name in brackets to the system's acceptedWarnings`;
   return alsoChecked ? `${passed}; also checked: ${alsoChecked}` : passed;
 }
 

@@ -9,6 +9,9 @@ import {
 } from '../../model-check/internal.ts';
 import { findViolationOfReplay } from './violation.ts';
 
+/** Without this limit, a design with one step in each state would be followed very far, through ever larger states. */
+const MAX_FURTHER_STEPS = 30;
+
 export interface Neighbourhood<S, M extends Envelope, E> {
   /** The number of states that the search has met besides those of the run. */
   readonly size: number;
@@ -42,7 +45,8 @@ export function searchAround<S, M extends Envelope, E>(
           findViolationOfReplay(system, property, { initialState, steps, repeated: 0 }) !== undefined,
       );
       if (isViolated) return { size, violating: steps };
-      runsByState.getOrInsert(canonical(step.next), steps);
+      if (steps.length < taken.length + MAX_FURTHER_STEPS)
+        runsByState.getOrInsert(canonical(step.next), steps);
     }
   }
   return { size: runsByState.size - startCount };

@@ -4,6 +4,7 @@ import {
   type CounterexampleStep,
   describeStep,
   type Envelope,
+  isSameJson,
   linksOf,
   type Property,
   type ReferenceStep,
@@ -53,10 +54,6 @@ export class Differences {
 /** A property that one state or one step can violate. */
 const isSafety = ({ clauses, step, globalStep, finalStates }: Property<never, never, never>): boolean =>
   (clauses ?? step ?? globalStep ?? finalStates) !== undefined;
-
-/** Any further step may open a cycle again, while the bug is only one step further away. */
-export const describeLivenessDoubt = ({ property }: Counterexample): string =>
-  `one run cannot show that ${property} holds now`;
 
 function wrapDesign<S, M extends Envelope, E>(
   declared: System<S, M, E>,
@@ -155,6 +152,8 @@ export function replayRun<S, M extends Envelope, E>(
     earlier ??= judgeAll(taken);
   }
   if (steps.length === 0 && recorded.length > 0) differences.doubt ??= 'none of its steps is possible';
+  // Any further step may open a cycle or a final state again, while the bug is only one step further away.
+  if (own?.eventually || own?.finalStates) differences.doubt ??= `one run cannot show that ${name} holds now`;
   // The unchanged run violates its own property at its end, whatever else it has violated on the way.
   const replayed = (own && judge(own, taken, cycleLength)) ?? earlier;
   if (replayed) return { steps, replayed, differences, offered };
@@ -204,13 +203,19 @@ function findStep<S, M extends Envelope, E>(
   for (const match of matches) differences.noteDelivery(recorded, match!);
   if (changed) return changed;
 
-  // The options of `choose` may have changed. The search around the run tries the other options.
+  // The options of `choose` may have changed, and any of them may lead to the bug.
   const withoutChoice = (full: unknown) => toComparisonKey({ ...Object(full), choice: null });
   const wanted = withoutChoice({ ...Object(event), ...fields });
   const otherChoice = enabled.find(
     ({ steps: [first] }) => isActor(first?.actor) && withoutChoice(first?.event) === wanted,
   );
-  if (otherChoice) return otherChoice;
+  if (otherChoice) {
+    // A guard that ends the handler before its choice is a fix.
+    const { before, after, queued, event: taken } = otherChoice.steps[0]!;
+    if (Object(taken).choice || queued || !isSameJson(before, after))
+      differences.doubt ??= `step ${number} has other choices now`;
+    return otherChoice;
+  }
 
   if (!system.actors.some(({ name }) => isActor(name)))
     differences.doubt ??= `step ${number} needs the actor ${actor}`;

@@ -91,7 +91,7 @@ class Watchdog {
 
   constructor() {
     this.thread.unref();
-    process.on(SAMPLE_EVENT, () => this.sample());
+    process.on(SAMPLE_EVENT, this.sample);
     setInterval(() => {
       this.stalledMs = 0;
       Atomics.compareExchange(this.cell, 0, State.silent, State.responsive);
@@ -118,12 +118,12 @@ class Watchdog {
   }
 
   /** Runs on top of the stack of whatever code is blocking the main thread. */
-  private sample(): void {
+  private readonly sample = (): void => {
     const check = this.runningCheck.getStore();
     // Synod's own work, such as the growth of a large table, ends by itself. A breakpoint is no loop either.
     const place =
       check && process.getBuiltinModule('node:inspector').url() === undefined
-        ? locateRunningUserCode()
+        ? locateRunningUserCode(this.sample)
         : undefined;
     const isSameCall = place !== undefined && countSystemCalls() === this.sampledCall;
     this.stalledMs = isSameCall ? this.stalledMs + SAMPLE_INTERVAL_MS : 0;
@@ -142,19 +142,23 @@ class Watchdog {
       this.thread.ref();
     }
     if (this.checkCount > 0) this.setState(isOverdue ? State.overdue : State.silent);
-  }
+  };
 }
 
-/** Names the outermost function of the user that Synod has called, or returns undefined if none is running. */
-function locateRunningUserCode(): string | undefined {
+/**
+ * Names the user's function that Synod has called, or returns undefined if none is running.
+ *
+ * @param sampler the function that has interrupted the running code
+ */
+function locateRunningUserCode(sampler: () => void): string | undefined {
   const { stackTraceLimit } = Error;
   Error.stackTraceLimit = Infinity;
-  const frames = listFrames(new Error()).filter(({ file }) => isAbsolute(file));
+  const here = new Error();
+  Error.captureStackTrace(here, sampler);
+  const frames = listFrames(here).filter((frame) => isAbsolute(frame.file) && !isOfOwnLibrary(frame));
   Error.stackTraceLimit = stackTraceLimit;
-  // The frames outside Synod's outermost one are those of callers that await the check.
-  const called = frames
-    .slice(0, frames.findLastIndex(isOwn))
-    .filter((frame) => !isOwn(frame) && !isOfOwnLibrary(frame));
+  // The frames outside Synod's outermost one await the check. After an `await` of the user's, Synod has no frame.
+  const called = frames.slice(0, Math.max(1, frames.findLastIndex(isOwn))).filter((frame) => !isOwn(frame));
   const frame = called.findLast((each) => !isOfLibrary(each)) ?? called.at(-1);
   return frame && `${relative('.', frame.file)}: line ${frame.line}: ${nameFunction(frame) ?? 'a function'}`;
 }

@@ -1,5 +1,5 @@
 /** A warning that the design itself refutes is not given, and a false alarm can be accepted for one subject. */
-import { describe, expect, test } from 'vitest';
+import { describe, expect, test, vi } from 'vitest';
 import { assertVariants, check, design, protocol } from '../../src/index.ts';
 import { formatWarnings } from '../../src/report/caveats.ts';
 import type { Any } from '../model-check/untyped.ts';
@@ -46,6 +46,26 @@ describe('with variants', () => {
     await expect(checkVariants(variants)).rejects.toThrow(`[${name}]`);
   });
 
+  test.each([
+    ['broken', true],
+    ['brokn', false],
+  ])('a comparison with "%s" passes only if a variant has that string', async (text, passes) => {
+    const build = ({ failure }: { failure: string }) => {
+      const { actor, always, system } = protocol<never>();
+      const job = actor('job', { state: { phase: 'new' }, steps: { end: (self) => (self.phase = failure) } });
+      const isFine =
+        text === 'broken'
+          ? ({ phase }: Any) => phase !== 'broken'
+          : ({ phase }: Any) => phase !== 'brokn' && phase.length < 6;
+      return system('job', { actors: [job], properties: [always('fine', [job], isFine)] });
+    };
+    const variants = { bug: { parameters: { failure: 'broken' }, violates: 'fine' } };
+    const error = await assertVariants(
+      design({ parameters: { failure: 'done' }, variants, system: build }),
+    ).catch(String);
+    expect(error).toEqual(passes ? undefined : expect.stringContaining('[unknown-value]'));
+  });
+
   test('a refuted warning does not hide that another property is never false', async () => {
     await expect(checkVariants({ refunds, bug }, /* hasTypo */ true)).rejects.toThrow(
       /\(default\): warning: the function of "typo" is never false/,
@@ -83,6 +103,33 @@ test.each([
   const properties = [eventually('done', [world], ({ a, b }) => a === 'done' && b === 'done')];
   const report = await check(system('jobs', { actors: [world], fairness: { weak: ['run'] }, properties }));
   expect(listEntries(report)).toEqual(entries);
+});
+
+test('a fair step whose failure writes the same value again gets a warning', async () => {
+  const { actor, choose, eventually, system } = protocol<never>();
+  const client = actor('client', {
+    state: { status: 'new' },
+    steps: {
+      upload(self) {
+        if (self.status !== 'done') self.status = choose(['done', 'failed']);
+      },
+    },
+  });
+  const properties = [eventually('uploaded', [client], ({ status }) => status === 'done')];
+  const report = await check(
+    system('upload', { actors: [client], fairness: { weak: ['upload'] }, properties }),
+  );
+  expect(listEntries(report)).toEqual(['forced-choice:upload']);
+});
+
+test('a check passes under the fake timers of Vitest', async () => {
+  vi.useFakeTimers();
+  try {
+    const report = await check(createOrder({ refunds: true }), { acceptedWarnings: ['never-false'] });
+    expect(report.verdict).toBe('holds');
+  } finally {
+    vi.useRealTimers();
+  }
 });
 
 describe('a correct predicate that loops in a state which no run reaches', () => {

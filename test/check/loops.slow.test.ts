@@ -50,9 +50,15 @@ test('assertRoles ends', async () => {
   ).rejects.toThrow('spin has not returned after 10 s');
 });
 
-test('assertService ends, and lets the next service have its turn', async () => {
+test('assertService ends a loop after an await, and lets the next service have its turn', async () => {
   const service = {
-    start: () => ({ receive() {}, request: spin }),
+    start: () => ({
+      receive() {},
+      request: async () => {
+        await undefined;
+        spin();
+      },
+    }),
     model: { state: { count: 0 }, apply: (self: { count: number }) => ++self.count },
     inputs: [1],
   };

@@ -65,7 +65,7 @@ test.each([
   [
     'a renamed step and the fix',
     { step: 'buy', isFixed: true },
-    { outcome: 'unmatched', facts: expect.stringContaining('step 1 needs') },
+    { outcome: 'passed', alsoChecked: 'all reachable states' },
   ],
 ])('after %s', async (_, change, result) => {
   expect(await replay(createShop(change), saved)).toMatchObject(result);
@@ -120,6 +120,39 @@ test.each([
   });
 });
 
+test('a design that is too large to check does not pass if a step has other choices', async () => {
+  const createCounter = (options: string[]) => {
+    const { actor, always, choose, system } = protocol<never>();
+    const counter = actor('counter', {
+      state: { count: 0, picks: [] as number[] },
+      steps: {
+        add(self) {
+          const pick = options.indexOf(choose(options));
+          if (self.picks.length < 40) self.picks.push(pick);
+          self.count = self.picks.filter(Boolean).length;
+        },
+      },
+    });
+    return system('counter', {
+      actors: [counter],
+      properties: [always('few', [counter], ({ count }) => count < 40)],
+    });
+  };
+  const steps = Array.from({ length: 40 }, (_, index) => ({
+    number: index + 1,
+    actor: 'counter',
+    rule: 'add',
+    event: { type: 'add', choice: [{ value: 'high' }] },
+    sent: [],
+  }));
+  const run = { property: 'few', length: 40, steps } as Any;
+  expect(await replay(createCounter(['low', 'high']), run)).toMatchObject({
+    outcome: 'violated',
+    replayed: 40,
+  });
+  expect(await replay(createCounter(['small', 'large']), run)).toMatchObject({ outcome: 'unmatched' });
+});
+
 test('a property that still reads a renamed field does not pass', async () => {
   const createCounter = (field: string) => {
     const { actor, always, system } = protocol<never>();
@@ -133,7 +166,7 @@ test('a property that still reads a renamed field does not pass', async () => {
   const { counterexample } = await check(createCounter('count'));
   expect(await replay(createCounter('total'), counterexample!)).toMatchObject({
     outcome: 'incomplete',
-    facts: expect.stringContaining('[unknown-field]'),
+    facts: expect.stringContaining('[unknown-field:counter.count]'),
   });
 });
 

@@ -6,11 +6,13 @@ import { isSameJson } from '../../json/equality.ts';
 import type { Warning } from '../../system/warning.ts';
 import { type Choice, forEachAlternative } from '../parts/choices.ts';
 import type { Subject, Trial } from './samples.ts';
+import { watchWrites } from './trials.ts';
 
 /**
  * An alternative that changes nothing and sends nothing is not a step, as in TLA+, so a fair step must sooner or later
  * take one of its other alternatives. A design that models a failure by doing nothing would pass by accident. Such an
- * option has no effect in any state, unlike an option that a guard rules out in only some states.
+ * alternative writes a value that the state already has, or its option has no effect in any state. An option that a guard
+ * rules out in only some states is no failure.
  */
 export function findForcedChoices({ properties, handlerTrials }: Subject): Warning[] {
   const isFair = ({ step }: Trial) =>
@@ -20,7 +22,9 @@ export function findForcedChoices({ properties, handlerTrials }: Subject): Warni
     .filter(([, trials]) => {
       const results = trials.map((trial) => tryChoices(trial));
       const effective = new Set(results.flatMap((result) => [...result.effective]));
-      return results.some((result) => result.effective.size > 0 && !result.idle.isSubsetOf(effective));
+      return results.some(
+        (result) => result.effective.size > 0 && (result.hasIdleWrite || !result.idle.isSubsetOf(effective)),
+      );
     })
     .map(([rule]) => ({
       name: 'forced-choice',
@@ -41,15 +45,16 @@ export function findDiscardedEffects({ handlerTrials }: Subject): Warning[] {
 
 /**
  * Returns the options that are chosen in an alternative with an effect, those that are chosen in an alternative without
- * one, and whether the first call of `choose` discards an effect.
+ * one, whether such an alternative writes, and whether the first call of `choose` discards an effect.
  *
  * @param maxRuns must be at least 2, because the first run only finds out whether the handler chooses
  */
 function tryChoices(
   { states, input, run }: Trial,
   maxRuns = Infinity,
-): { effective: Set<string>; idle: Set<string>; isDiscarded: boolean } {
-  const options = { effective: new Set<string>(), idle: new Set<string>() };
+): { effective: Set<string>; idle: Set<string>; hasIdleWrite: boolean; isDiscarded: boolean } {
+  const options = { effective: new Set<string>(), idle: new Set<string>(), hasIdleWrite: false };
+  let hasWritten = false;
   let alternativeCount = 0;
   let runCount = 0;
   let hasEffect = false;
@@ -57,8 +62,14 @@ function tryChoices(
     if (++runCount > maxRuns) return undefined;
     const copies = copyJson([...states]);
     hasEffect = false;
+    hasWritten = false;
+    const watched = copies.map((copy) =>
+      watchWrites(copy, () => {
+        hasWritten = true;
+      }),
+    );
     try {
-      run(copies, copyJson(input), () => {
+      run(watched, copyJson(input), () => {
         hasEffect = true;
       });
     } finally {
@@ -70,6 +81,7 @@ function tryChoices(
     // There is no alternative if the first call of `choose` has no option.
     if (effect !== undefined || indexes.length > 0) alternativeCount++;
     if (effect === undefined) return;
+    options.hasIdleWrite ||= !effect && hasWritten;
     for (const [call, { value }] of choice.entries())
       options[effect ? 'effective' : 'idle'].add(canonical([call, value]));
   };

@@ -21,18 +21,25 @@ export function findFirstOrLoop(start: number, end: number, test: (index: number
   return index;
 }
 
+/** A new context takes longer than most searches for a loop do. */
+let context: Record<string, unknown> | undefined;
+
 function returnsInTime(task: () => void): boolean {
   const vm = getNodeModule('node:vm');
   if (!vm) {
     task();
     return true;
   }
+  context ??= vm.createContext();
+  context['task'] = task;
   try {
-    vm.runInNewContext('task()', { task }, { timeout: LOOP_TIMEOUT_MS });
+    vm.runInContext('task()', context, { timeout: LOOP_TIMEOUT_MS });
     return true;
   } catch (error) {
     if (Object(error).code !== 'ERR_SCRIPT_EXECUTION_TIMEOUT') throw error;
     forgetRunningHandler();
     return false;
+  } finally {
+    context['task'] = undefined;
   }
 }

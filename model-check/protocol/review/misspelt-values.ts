@@ -55,7 +55,7 @@ export function findMisspeltValues(subject: Subject): Warning[] {
     return [
       {
         name: 'unknown-value',
-        subject: name,
+        subject: text,
         text: `"${name}" compares with "${text}", which no state contains${hint}`,
       },
     ];

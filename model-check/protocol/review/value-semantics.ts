@@ -99,7 +99,7 @@ function findUseOfConstants(trial: Trial, { actors }: Subject): Warning[] {
       if (Object.values(constant).some(isObject)) placeIn(whole[key], constant, isCopied);
       else if (isSameJson(whole[key], constant)) {
         copiesByConstant.getOrInsertComputed(constant, copyFlat);
-        addField(whole, key, isCopied ? copyFlat(constant) : constant);
+        addField(whole, key, isCopied ? Object.freeze(copyFlat(constant)) : constant);
       }
     }
   };
@@ -109,16 +109,17 @@ function findUseOfConstants(trial: Trial, { actors }: Subject): Warning[] {
   };
   placeConstants(copyArguments(trial), /* isCopied */ true);
   if (copiesByConstant.size === 0) return [];
+  // A write to a frozen copy throws. That call says nothing, since the write would show in every place of the constant.
+  const withCopies = describeResults(trial, (args) => placeConstants(args, /* isCopied */ true));
+  if (withCopies === null) return [];
   const withConstants = describeResults(trial, (args) => placeConstants(args, /* isCopied */ false));
-  // The objects are the user's, so a write to one must be undone.
+  // The objects are the user's, so a write in a branch that only their identity opens must be undone.
   const written = [...copiesByConstant].filter(([constant, copy]) => !isSameJson(constant, copy));
   for (const [constant, copy] of written) {
     if (Array.isArray(constant)) constant.length = 0;
     for (const key of Object.keys(constant)) delete constant[key];
     Object.assign(constant, copy);
   }
-  if (withConstants === null || written.length > 0) return [];
-  const withCopies = describeResults(trial, (args) => placeConstants(args, /* isCopied */ true));
   return withConstants === withCopies ? [] : [warnOfIdentity(trial)];
 }
 

@@ -22,6 +22,7 @@ import { replayCounterexample } from '../../runs/confirm.ts';
 import { Differences } from '../../runs/replay.ts';
 import { parseSavedViolation, type ReplayableReport } from '../../runs/saved-report.ts';
 import { InputError, type PlaceFormatter, parseInput, previewValue } from '../../support/input-error.ts';
+import { withLoopWatchdog } from '../../support/loop-watchdog.ts';
 import { describeInputPath, readJson } from '../../support/read-input.ts';
 import { type AnySystem, buildSystem, type Recipe } from '../../systems/registry.ts';
 import { placeInFile } from '../files.ts';
@@ -29,7 +30,6 @@ import type { LoadedSystem } from '../load-system.ts';
 import { isModulePath, loadModuleFromReport, RecordedParameters, withModuleErrors } from '../module.ts';
 import { listProgramRoles, toFlagName } from '../options.ts';
 import { EXTERNAL_PROGRAM_ROLES, RunOptions } from '../run-options.ts';
-import { watchUserCode } from '../user-code.ts';
 
 const WithFormat = z.object({ format: z.string() });
 
@@ -138,7 +138,7 @@ async function replayReport(
         replay: await (await importPrograms()).replayDesignPrograms(system, report, run, locate),
         subject: 'programs',
       };
-    const replay = await watchUserCode(run, () => replayDesign({ system, source }, report));
+    const replay = await withLoopWatchdog({}, () => replayDesign({ system, source }, report));
     return { replay, subject: 'specification' };
   });
 }

@@ -1,5 +1,5 @@
 import type { Counterexample } from '../../../model-check/internal.ts';
-import { describeLivenessDoubt, type ReplayedRun, replayRun } from '../../runs/replay.ts';
+import { type ReplayedRun, replayRun } from '../../runs/replay.ts';
 import type { OpaqueSystem } from './local-state.ts';
 import { blameProgram, findFirstFailure } from './repeat-run.ts';
 import type { ExternalRole } from './role.ts';
@@ -35,8 +35,6 @@ export function replayOnPrograms(
   for (const role of roles) role.prepareForWalks();
   const { offered, ...run } = replayRun(system, counterexample, listReplayedProperties(saved));
   run.differences.doubt ??= findDoubt(counterexample, run.steps, offered);
-  const { eventually } = system.properties.find(({ name }) => name === counterexample.property) ?? {};
-  if (eventually) run.differences.doubt ??= describeLivenessDoubt(counterexample);
   if (run.replayed || counterexample.property !== WELL_BEHAVED_PROPERTY) return { ...run, system };
 
   for (const role of roles) role.startNewProcess();

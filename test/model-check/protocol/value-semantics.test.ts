@@ -92,6 +92,18 @@ describe('a comparison of objects by identity', () => {
     expect(await warningsOf(voting((self) => self.votedFor.name === nobody.name))).toEqual([]);
   });
 
+  test('is not suspected if two parts start from one constant', async () => {
+    const account = { balance: 1 };
+    const transfer: Handler = ({ from, to }) => {
+      if (from.balance === 0) return;
+      from.balance -= 1;
+      to.balance += 1;
+    };
+    expect(await warningsOf(alone({ state: { from: account, to: account }, steps: { transfer } }))).toEqual(
+      [],
+    );
+  });
+
   test('leaves the declared objects as they are, and ignores the order of their keys', async () => {
     const state = { seen: { b: 0, a: 0 }, log: [] };
     const steps: Record<string, Handler> = {
