@@ -4,6 +4,7 @@ import { canonical } from '../../model-check/internal.ts';
 import { Chance } from '../simulation/chance.ts';
 import { Scheduler } from '../simulation/scheduler.ts';
 import { describeThrownValue, InputError, previewValue } from '../support/input-error.ts';
+import { throwIfAbandoned } from '../support/loop-watchdog.ts';
 import { Machine, type Surroundings, type Timer } from './machine.ts';
 import type { Subject } from './options.ts';
 import type { Event, EventOf, Setup, Step } from './steps.ts';
@@ -133,6 +134,7 @@ export class Cluster {
    * @param id the id that the step had when it was recorded
    */
   take(machine: Machine, event: Event, id: number = this.nextStepId): Step {
+    throwIfAbandoned();
     const step: Step = { id, time: this.scheduler.now, server: machine.id, event };
     this.nextStepId = id + 1;
     this.steps.push(step);

@@ -129,6 +129,10 @@ export function formatFailure({ cluster, judgement }: Outcome, failure: Failure,
     );
     for (const effect of cluster.effects?.get(step) ?? []) lines.push(`${' '.repeat(19)}${effect}`);
   }
+  if (calm && end < steps.length)
+    lines.push(
+      `  (${formatCount(steps.length - end, 'further step')}, in which the service does not recover)`,
+    );
   return toText([...lines, '', advice]);
 }
 

@@ -60,9 +60,23 @@ export interface LoopLimit {
 
 interface WatchedCheck extends LoopLimit {
   reject(error: LimitError): void;
+  /** Is set once a call has exceeded the limit. */
+  error?: LimitError;
 }
 
+const runningCheck = new AsyncLocalStorage<WatchedCheck>();
 let watchdog: Watchdog | undefined;
+
+/**
+ * If the user's code has looped after an `await`, the termination has ended only that code. A check that does not await
+ * such code must therefore call this function before each call.
+ *
+ * @throws LimitError if the running check has been abandoned
+ */
+export function throwIfAbandoned(): void {
+  const error = runningCheck.getStore()?.error;
+  if (error) throw error;
+}
 
 /**
  * Runs a check, and rejects with a `LimitError` if one call of the user's code exceeds the limit. The check is then
@@ -84,7 +98,6 @@ class Watchdog {
     env: {},
     workerData: this.cell,
   });
-  private readonly runningCheck = new AsyncLocalStorage<WatchedCheck>();
   private checkCount = 0;
   private sampledCall = countSystemCalls();
   private stalledMs = 0;
@@ -103,7 +116,7 @@ class Watchdog {
     this.checkCount += 1;
     Atomics.compareExchange(this.cell, 0, State.idle, State.responsive);
     // A termination ends the whole stack and drops the pending promise jobs, so the check starts in a task of its own.
-    this.runningCheck.run({ ...limit, reject }, () => yieldToEventLoop().then(check).then(resolve, reject));
+    runningCheck.run({ ...limit, reject }, () => yieldToEventLoop().then(check).then(resolve, reject));
     try {
       return await promise;
     } finally {
@@ -119,7 +132,7 @@ class Watchdog {
 
   /** Runs on top of the stack of whatever code is blocking the main thread. */
   private readonly sample = (): void => {
-    const check = this.runningCheck.getStore();
+    const check = runningCheck.getStore();
     // Synod's own work, such as the growth of a large table, ends by itself. A breakpoint is no loop either.
     const place =
       check && process.getBuiltinModule('node:inspector').url() === undefined
@@ -130,14 +143,16 @@ class Watchdog {
     this.sampledCall = countSystemCalls();
     const { seconds = DEFAULT_TIMEOUT_SECONDS, option } = check ?? {};
     const isOverdue = isSameCall && this.stalledMs >= seconds * 1000;
-    if (isOverdue) {
+    if (check && isOverdue) {
       const advice = option ? `. If the function is slow and does not loop, raise ${option}` : '';
       const message = `${place} has not returned after ${seconds} s, so the check ends without a verdict${advice}`;
+      const error = new LimitError(message);
+      check.error = error;
       this.thread.once('message', () => {
         this.thread.unref();
         forgetRunningHandler();
         forgetCurrentReuse();
-        check?.reject(new LimitError(message));
+        check.reject(error);
       });
       this.thread.ref();
     }

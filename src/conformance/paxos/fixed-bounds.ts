@@ -96,7 +96,11 @@ export function enlargeToFixedBounds(
   const { setup } = createScenario(configuration);
   const changesAfter = options.hasChangesAfter ? logTopologyOf(configuration).window : undefined;
   return {
-    configuration,
+    // A replay must give the programs these fields too.
+    configuration: {
+      ...configuration,
+      ...withoutUndefined({ peers: options.hasElection || undefined, changesAfter }),
+    },
     setup: withOptionalFields(setup, options.hasElection, changesAfter),
     within: options,
     ...(Object.keys(reach).length > 0 && { reach }),

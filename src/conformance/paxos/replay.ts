@@ -19,7 +19,7 @@ import { withPrograms } from '../programs/system.ts';
 import { replayLargeRun } from './large-runs.ts';
 import { createScenario } from './scenario.ts';
 import { findLimits } from './setup/input-limits.ts';
-import { withAnyValue } from './setup/setup.ts';
+import { withAnyValue, withOptionalFields } from './setup/setup.ts';
 import { type RoleCommands, withStartedRoles } from './startup.ts';
 import { toCluster } from './walks/cluster.ts';
 import { PROGRESS_PROPERTY } from './walks/exchange.ts';
@@ -48,6 +48,10 @@ const LargeRunReport = z.object({
   counterexample: z.object({ steps: z.array(z.object({ event: RunEvent })) }),
 });
 
+const OptionalFields = z.object({
+  peers: z.boolean().default(false),
+  changesAfter: z.int().min(1).optional(),
+});
 const PlayedRoles = z.object({ foreign: z.array(z.object({ role: z.string() })).optional() });
 
 export async function replayRoles(
@@ -63,8 +67,14 @@ export async function replayRoles(
       `${locate(['largeRun'])}: missing, so the actors of this run are unknown; run the check again`,
     );
   const schema = system === 'paxos' ? PaxosConfiguration : MultiPaxosConfiguration;
-  const bounds = 'largeRun' in report ? {} : configuration;
-  const { setup } = createScenario(parseInput(schema, bounds, (path) => locate(['configuration', ...path])));
+  const { peers, changesAfter, ...bounds } = 'largeRun' in report ? {} : configuration;
+  const locateField: PlaceFormatter = (path) => locate(['configuration', ...path]);
+  const fields = parseInput(OptionalFields, { peers, changesAfter }, locateField);
+  const setup = withOptionalFields(
+    createScenario(parseInput(schema, bounds, locateField)).setup,
+    fields.peers,
+    fields.changesAfter,
+  );
   // Of a program that plays every role, the check may have used only one.
   const played = parseInput(PlayedRoles, isPort ? report : {}, locate).foreign?.map(({ role }) => role);
   const commands = Object.fromEntries(
@@ -74,7 +84,7 @@ export async function replayRoles(
     const { selves, labelSet } = parseInput(LargeRunReport, report, locate).largeRun;
     const cluster = toCluster(selves);
     const programs = { commands, callOptions, checkOptions: {} };
-    const { failure, skipped } = await replayLargeRun(
+    const { failure, skipped, doubt } = await replayLargeRun(
       programs,
       cluster,
       labelSet,
@@ -82,7 +92,7 @@ export async function replayRoles(
       listReplayedProperties(report),
     );
     const replayed = failure && toCounterexample(failure);
-    const differences = Object.assign(new Differences(), { skipped });
+    const differences = Object.assign(new Differences(), { skipped, doubt });
     const deliveries = counterexample.steps.filter(({ message }) => message !== null);
     if (skipped > 0 && skipped === deliveries.length) differences.doubt = NOTHING_DELIVERED;
     return { system: setup.system, replayed, steps: replayed?.steps ?? [], differences };

@@ -3,10 +3,14 @@ import assert from 'node:assert';
 import { describe, expect, test } from 'vitest';
 import * as spec from '../../../spec/index.ts';
 import { toFunctions } from '../../../src/conformance/paxos/copied-role.ts';
+import { createLogLabelSets } from '../../../src/conformance/paxos/setup/labels.ts';
 import { LOWEST_MAX_VALUE_BYTES } from '../../../src/conformance/programs/protocol.ts';
 import { assertRoles } from '../../../src/index.ts';
 import { budget } from '../../budget.ts';
+import { report, synod, temporaryFile } from '../../cli/run.ts';
 import type { Any } from '../../model-check/untyped.ts';
+import { needsTool } from '../../needs.ts';
+import { PYTHON } from '../../programs.ts';
 
 const ROLES: Any = { ...spec.paxosRoles, leader: spec.plainLeader };
 const same = (value: Any) => value;
@@ -61,6 +65,14 @@ describe('fixed names', () => {
   test('a role that declares them passes, and the report assumes them', async () => {
     const { scope } = await check('acceptor', { onStart, fixedNames: true }, options);
     expect(scope?.assumed.join()).toContain('as fixedNames declares');
+  });
+
+  test('a replica that declares them gets no other names of clients', () => {
+    const topology = spec.logTopologyOf(spec.MultiPaxosConfiguration.parse({ replicas: 1 }));
+    const countRenamed = (fixedNames: boolean) =>
+      createLogLabelSets(topology, false, { fixedNames }).filter(({ replacements }) => replacements.has('c1'))
+        .length;
+    expect([countRenamed(false) > 0, countRenamed(true)]).toEqual([true, 0]);
   });
 
   test('a role that declares them still gets large rounds', async () => {
@@ -130,4 +142,55 @@ describe('fixed bounds', () => {
       await expect(checked).rejects.toThrow(/^agreement is violated/);
     },
   );
+});
+
+describe('a replay', () => {
+  /** Returns a command that runs an example in Python, and lets `edit` change or refuse each call. */
+  function wrap(example: string, edit: string, declared = {}) {
+    const source = `import assert from 'node:assert';
+      import { spawn } from 'node:child_process';
+      import { createInterface } from 'node:readline';
+      const { stdin, stdout } = spawn('python3', ['examples/python/${example}.py']);
+      let start;
+      createInterface({ input: process.stdin }).on('close', () => stdin.end()).on('line', (line) => {
+        let call = JSON.parse(line);
+        ${edit}
+        stdin.write(JSON.stringify(call) + '\\n');
+      });
+      createInterface({ input: stdout }).on('line', (line) => {
+        const response = JSON.parse(line);
+        console.log(JSON.stringify(response.kind ? { ...response, ...${JSON.stringify(declared)} } : response));
+      });`;
+    return `node ${temporaryFile('wrapper.mjs', source)}`;
+  }
+
+  test('sends no value that the program has since ruled out', needsTool(PYTHON), async () => {
+    const edit = "assert(Buffer.byteLength(call.event?.message?.value ?? '') <= 255);";
+    const saved = temporaryFile(
+      'bug.json',
+      await report('paxos', '--acceptor', wrap('acceptor', edit), '--quick'),
+    );
+    const replay = (declared: object) =>
+      synod('replay', saved, '--acceptor', wrap('acceptor', edit, declared));
+    expect(await replay({})).toMatchObject({ status: 1 });
+    expect(await replay({ maxValueBytes: 255 })).toMatchObject({
+      status: 3,
+      stdout: expect.stringContaining('maxValueBytes'),
+    });
+  });
+
+  test('of a further search gives a leader its peers', needsTool(PYTHON), async () => {
+    const needsPeers = "if (call.type === 'reset') assert((start = call).self.peers);";
+    const forgets = wrap(
+      'leader',
+      `${needsPeers} if (call.type === 'restart') call = { ...start, id: call.id };`,
+    );
+    const bounds = '--election asynchronous --acceptors 1 --slots 1 --walks 20'.split(' ');
+    const found = await report('multi-paxos', '--leader', forgets, ...bounds);
+    expect(found.configuration).toMatchObject({ peers: true });
+    const replay = (leader: string) => synod('replay', temporaryFile('bug.json', found), '--leader', leader);
+    expect([(await replay(forgets)).status, (await replay(wrap('leader', needsPeers))).status]).toEqual([
+      1, 0,
+    ]);
+  });
 });

@@ -64,9 +64,26 @@ function listNumbers(message: AnyMessage): number[] {
   ];
 }
 
-function findLargestNumber({ steps }: Counterexample): number {
-  const messages = steps.flatMap(({ message, sent }) => [...(message ? [message] : []), ...sent]);
-  return (messages as unknown as AnyMessage[]).flatMap(listNumbers).reduce((a, b) => Math.max(a, b), 0);
+const listMessages = ({ steps }: Counterexample): AnyMessage[] =>
+  steps.flatMap(({ message, sent }) => [...(message ? [message] : []), ...sent]) as unknown as AnyMessage[];
+
+const findLargestNumber = (counterexample: Counterexample): number =>
+  listMessages(counterexample)
+    .flatMap(listNumbers)
+    .reduce((a, b) => Math.max(a, b), 0);
+
+/** Returns a limit that the programs have declared since a run was saved, and that rules the run out. */
+export function findExceededLimit(
+  counterexample: Counterexample,
+  limits: InputLimits,
+): keyof InputLimits | undefined {
+  const { maxInteger = Infinity, maxValueBytes = Infinity, noNulInValues } = limits;
+  const values = listMessages(counterexample).flatMap((message) =>
+    'value' in message ? [message.value] : [],
+  );
+  if (values.some((value) => Buffer.byteLength(value) > maxValueBytes)) return 'maxValueBytes';
+  if (noNulInValues && values.some((value) => value.includes('\0'))) return 'noNulInValues';
+  return findLargestNumber(counterexample) > maxInteger ? 'maxInteger' : undefined;
 }
 
 export function withAdvice(facts: string, advice: string | undefined): string {
