@@ -25,6 +25,7 @@ const start: Section = {
     'README.md',
     ...inDocs(
       'install',
+      'is-my-code-paxos',
       'first-acceptor',
       'reading-a-report',
       'warnings',
@@ -43,11 +44,11 @@ const specification: Section = {
 
 const learn: Section = {
   Learn: lessons('index', 'log', 'raft', 'argument', 'questions', 'specification'),
-  'Try it': inDocs('explorer'),
+  'Try it': inDocs('explorer', 'check'),
 };
 
 const check: Section = {
-  'Check your code': inDocs('is-my-code-paxos', 'your-own-service', 'whole-servers', 'check'),
+  'Check your code': inDocs('your-own-service', 'whole-servers'),
   'Check Paxos code': inDocs('your-own-implementation', 'port-protocol', 'port-check', 'multi-paxos-server'),
   'Check Raft code': inDocs('first-raft-server', 'your-own-raft', 'mit-lab'),
   'Check a design': [
@@ -56,7 +57,7 @@ const check: Section = {
     'examples/protocols/since-2001/README.md',
   ],
   'Check logs and histories': inDocs('traces', 'histories'),
-  'Test and automate': inDocs('vectors', 'in-your-ci', 'long-runs'),
+  'Test and automate': inDocs('vectors', 'in-your-ci', 'long-runs', 'spark'),
 };
 
 const store: Section = {
@@ -64,7 +65,12 @@ const store: Section = {
 };
 
 const reference: Section = {
-  Reference: [...inDocs('cli', 'api', 'glossary'), API_INDEX, 'CHANGELOG.md', 'docs/errata.md'],
+  Reference: [
+    ...inDocs('cli', 'api', 'glossary'),
+    API_INDEX,
+    'CHANGELOG.md',
+    ...inDocs('upgrade-from-0-11', 'errata'),
+  ],
   'Known mistakes': [
     'docs/gallery.md',
     'spec/mutants/README.md',
