@@ -2,21 +2,8 @@
 import type { Chance } from '../simulation/chance.ts';
 import type { Clients } from './clients.ts';
 import type { Machine } from './machine.ts';
-import type { Plan } from './plan.ts';
+import type { Fault, Plan } from './plan.ts';
 import type { World } from './world.ts';
-
-export const FAULTS = [
-  'quorum',
-  'isolate',
-  'split',
-  'links',
-  'crash',
-  'restarts',
-  'pause',
-  'disk',
-  'members',
-] as const;
-export type Fault = (typeof FAULTS)[number];
 
 /** The probabilities of the choices of a fault. */
 const ODDS = { aimsAtReplier: 0.7, holdsMessages: 0.3, cutsClients: 0.5, cutsLink: 0.35 };

@@ -5,11 +5,23 @@
  */
 import { Chance } from '../simulation/chance.ts';
 import { STREAMS } from './cluster.ts';
-import { FAULTS, type Fault } from './faults.ts';
 import { MAX_SERVERS, type Subject } from './options.ts';
 import type { Sign } from './signs.ts';
 import type { Setup } from './steps.ts';
 import type { Rates } from './world.ts';
+
+const FAULTS = [
+  'quorum',
+  'isolate',
+  'split',
+  'links',
+  'crash',
+  'restarts',
+  'pause',
+  'disk',
+  'members',
+] as const;
+export type Fault = (typeof FAULTS)[number];
 
 interface Style {
   /** The kinds of fault that every run has, and the probability of each other kind. */

@@ -14,4 +14,5 @@ const METHODS = {
 
 for (const { prototype } of [Map, WeakMap])
   for (const [name, value] of Object.entries(METHODS))
-    if (!(name in prototype)) Object.defineProperty(prototype, name, { value, writable: true, configurable: true });
+    if (!(name in prototype))
+      Object.defineProperty(prototype, name, { value, writable: true, configurable: true });
