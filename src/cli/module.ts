@@ -25,7 +25,13 @@ import {
 } from '../check/select-system.ts';
 import { filterProgramActors } from '../conformance/index.ts';
 import { printToStderr } from '../report/terminal.ts';
-import { describeThrownValue, InputError, previewValue, zodToInputError } from '../support/input-error.ts';
+import {
+  describeThrownValue,
+  InputError,
+  LimitError,
+  previewValue,
+  zodToInputError,
+} from '../support/input-error.ts';
 import type { AnySystem } from '../systems/registry.ts';
 import { provideOwnPackage } from '../workers/own-package.ts';
 import { placeInFile } from './files.ts';
@@ -231,7 +237,7 @@ export async function withModuleErrors<T>(name: string, task: () => Promise<T> |
   try {
     return await task();
   } catch (error) {
-    if (!isModulePath(name)) throw error;
+    if (!isModulePath(name) || error instanceof LimitError) throw error;
     const place = locateError(name, error);
     if (isSystemError(error)) throw new InputError(`${place}: ${error.message}`);
     // An Error whose stack does not pass through the module is not the module's fault.

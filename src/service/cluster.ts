@@ -1,6 +1,6 @@
 /** Takes the steps of a run on the user's servers, and records them with the clients' history. A driver chooses the steps. */
 import { setImmediate } from 'node:timers/promises';
-import { canonical } from '../../model-check/internal.ts';
+import { canonical, noteSystemCall } from '../../model-check/internal.ts';
 import { Chance } from '../simulation/chance.ts';
 import { Scheduler } from '../simulation/scheduler.ts';
 import { describeThrownValue, InputError, previewValue } from '../support/input-error.ts';
@@ -135,6 +135,7 @@ export class Cluster {
    */
   take(machine: Machine, event: Event, id: number = this.nextStepId): Step {
     throwIfAbandoned();
+    noteSystemCall();
     const step: Step = { id, time: this.scheduler.now, server: machine.id, event };
     this.nextStepId = id + 1;
     this.steps.push(step);

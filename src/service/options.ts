@@ -1,6 +1,6 @@
 /** Validates a service, and prepares the inputs of its clients. */
 import { z } from 'zod';
-import { assertJson, canonical } from '../../model-check/internal.ts';
+import { assertJson, canonical, noteSystemCall } from '../../model-check/internal.ts';
 import { Chance } from '../simulation/chance.ts';
 import { describeThrownValue, InputError, parseInput, previewValue } from '../support/input-error.ts';
 import type { Service } from './types.ts';
@@ -84,6 +84,7 @@ export async function parseService(caller: string, service: unknown): Promise<Su
       () => `model: apply, for the input ${input} in the state ${state}`,
       () => {
         const self: unknown = JSON.parse(state);
+        noteSystemCall();
         const output = canonical(model.apply(self, JSON.parse(input), client) ?? null);
         return { state: serializeState(self), output };
       },

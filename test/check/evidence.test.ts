@@ -122,6 +122,22 @@ test('a fair step whose failure writes the same value again gets a warning', asy
   expect(listEntries(report)).toEqual(['forced-choice:upload']);
 });
 
+test('a fair step that finds its chosen element by identity gets no warning', async () => {
+  const { actor, choose, eventually, system } = protocol<never>();
+  const queue = actor('queue', {
+    state: { jobs: [{ id: 1 }, { id: 2 }] },
+    steps: {
+      take(self) {
+        const job = choose(self.jobs);
+        self.jobs = self.jobs.filter((other) => other !== job);
+      },
+    },
+  });
+  const properties = [eventually('empty', [queue], ({ jobs }) => jobs.length === 0)];
+  const report = await check(system('jobs', { actors: [queue], fairness: { weak: ['take'] }, properties }));
+  expect(listEntries(report)).toEqual([]);
+});
+
 test('a check passes under the fake timers of Vitest', async () => {
   vi.useFakeTimers();
   try {

@@ -129,3 +129,10 @@ defineExpose({ run });
     </template>
   </div>
 </template>
+
+<style scoped>
+/* The button keeps the width of its longest label, so that the second half of a double click still hits it. */
+.controls > button {
+  min-width: 14em;
+}
+</style>

@@ -1,12 +1,11 @@
 /** Warns of the alternatives of `choose` that are no step, where a designer is likely to take them for one. */
 
-import { canonical } from '../../json/canonical.ts';
+import { canonical, deepFreeze } from '../../json/canonical.ts';
 import { copyJson } from '../../json/draft.ts';
 import { isSameJson } from '../../json/equality.ts';
 import type { Warning } from '../../system/warning.ts';
-import { type Choice, forEachAlternative } from '../parts/choices.ts';
+import { type Choice, forEachAlternative, runAlternative } from '../parts/choices.ts';
 import type { Subject, Trial } from './samples.ts';
-import { watchWrites } from './trials.ts';
 
 /**
  * An alternative that changes nothing and sends nothing is not a step, as in TLA+, so a fair step must sooner or later
@@ -50,11 +49,11 @@ export function findDiscardedEffects({ handlerTrials }: Subject): Warning[] {
  * @param maxRuns must be at least 2, because the first run only finds out whether the handler chooses
  */
 function tryChoices(
-  { states, input, run }: Trial,
+  trial: Trial,
   maxRuns = Infinity,
 ): { effective: Set<string>; idle: Set<string>; hasIdleWrite: boolean; isDiscarded: boolean } {
+  const { states, input, run } = trial;
   const options = { effective: new Set<string>(), idle: new Set<string>(), hasIdleWrite: false };
-  let hasWritten = false;
   let alternativeCount = 0;
   let runCount = 0;
   let hasEffect = false;
@@ -62,14 +61,8 @@ function tryChoices(
     if (++runCount > maxRuns) return undefined;
     const copies = copyJson([...states]);
     hasEffect = false;
-    hasWritten = false;
-    const watched = copies.map((copy) =>
-      watchWrites(copy, () => {
-        hasWritten = true;
-      }),
-    );
     try {
-      run(watched, copyJson(input), () => {
+      run(copies, copyJson(input), () => {
         hasEffect = true;
       });
     } finally {
@@ -81,7 +74,7 @@ function tryChoices(
     // There is no alternative if the first call of `choose` has no option.
     if (effect !== undefined || indexes.length > 0) alternativeCount++;
     if (effect === undefined) return;
-    options.hasIdleWrite ||= !effect && hasWritten;
+    options.hasIdleWrite ||= !effect && writes(trial, choice);
     for (const [call, { value }] of choice.entries())
       options[effect ? 'effective' : 'idle'].add(canonical([call, value]));
   };
@@ -92,4 +85,14 @@ function tryChoices(
     return { ...options, isDiscarded: false };
   }
   return { ...options, isDiscarded: alternativeCount === 0 && hasEffect };
+}
+
+/** Returns whether an alternative that runs on copies of the states throws on frozen ones. */
+function writes({ states, input, run }: Trial, choice: Choice): boolean {
+  try {
+    runAlternative(choice, () => run(deepFreeze(copyJson([...states])), copyJson(input), () => {}));
+    return false;
+  } catch {
+    return true;
+  }
 }

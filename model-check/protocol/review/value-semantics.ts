@@ -92,35 +92,41 @@ function findUseOfIdentity(trial: Trial, sharesSiblings: boolean): Warning[] {
  * replaced by the very object that the design has declared.
  */
 function findUseOfConstants(trial: Trial, { actors }: Subject): Warning[] {
-  const copiesByConstant = new Map<Any, object>();
-  const placeIn = (whole: Any, declared: Any, isCopied: boolean): void => {
-    for (const [key, constant] of Object.entries<Any>(declared ?? {})) {
-      if (!isObject(constant) || isCollection(constant) || !isObject(whole?.[key])) continue;
-      if (Object.values(constant).some(isObject)) placeIn(whole[key], constant, isCopied);
-      else if (isSameJson(whole[key], constant)) {
-        copiesByConstant.getOrInsertComputed(constant, copyFlat);
-        addField(whole, key, isCopied ? Object.freeze(copyFlat(constant)) : constant);
-      }
-    }
-  };
-  const placeConstants = ({ states }: Arguments, isCopied: boolean): void => {
+  const placeConstants = ({ states }: Arguments, replace: (constant: object) => object): void => {
     for (const [position, name] of trial.of.entries())
-      placeIn(states[position], actors.find((actor) => actor.name === name)?.initial, isCopied);
+      replaceInitialParts(states[position], actors.find((actor) => actor.name === name)?.initial, replace);
   };
-  placeConstants(copyArguments(trial), /* isCopied */ true);
-  if (copiesByConstant.size === 0) return [];
-  // A write to a frozen copy throws. That call says nothing, since the write would show in every place of the constant.
-  const withCopies = describeResults(trial, (args) => placeConstants(args, /* isCopied */ true));
-  if (withCopies === null) return [];
-  const withConstants = describeResults(trial, (args) => placeConstants(args, /* isCopied */ false));
+  const placed: (readonly [constant: object, copy: object])[] = [];
+  const placeCopy = (constant: object): object => {
+    placed.push([constant, copyFlat(constant)]);
+    return placed.at(-1)![1];
+  };
+  placeConstants(copyArguments(trial), placeCopy);
+  if (placed.length === 0) return [];
+  const withCopies = describeResults(trial, (args) => placeConstants(args, placeCopy));
+  // A write to a constant would show in all its places, so the constants that the function changes stay copies.
+  const changed = new Set(placed.filter((pair) => !isSameJson(...pair)).map(([constant]) => constant));
+  const backups = new Map(placed.map(([constant]) => [constant as Any, copyFlat(constant)]));
+  const withConstants = describeResults(trial, (args) =>
+    placeConstants(args, (constant) => (changed.has(constant) ? copyFlat(constant) : constant)),
+  );
   // The objects are the user's, so a write in a branch that only their identity opens must be undone.
-  const written = [...copiesByConstant].filter(([constant, copy]) => !isSameJson(constant, copy));
-  for (const [constant, copy] of written) {
+  for (const [constant, backup] of backups) {
+    if (isSameJson(constant, backup)) continue;
     if (Array.isArray(constant)) constant.length = 0;
     for (const key of Object.keys(constant)) delete constant[key];
-    Object.assign(constant, copy);
+    Object.assign(constant, backup);
   }
-  return withConstants === withCopies ? [] : [warnOfIdentity(trial)];
+  return withConstants === null || withConstants === withCopies ? [] : [warnOfIdentity(trial)];
+}
+
+/** Replaces the objects in a state that hold only primitives, and that equal the same part of the declared state. */
+function replaceInitialParts(whole: Any, declared: Any, replace: (constant: object) => object): void {
+  for (const [key, constant] of Object.entries<Any>(declared ?? {})) {
+    if (!isObject(constant) || isCollection(constant) || !isObject(whole?.[key])) continue;
+    if (Object.values(constant).some(isObject)) replaceInitialParts(whole[key], constant, replace);
+    else if (isSameJson(whole[key], constant)) addField(whole, key, replace(constant));
+  }
 }
 
 const isObject = (value: unknown): boolean => typeof value === 'object' && value !== null;

@@ -1,6 +1,8 @@
 /** Calls a server that is a function in this process. Calls and responses are copied, as a pipe would copy them. */
+
 import { clearInterval, setInterval } from 'node:timers';
 import { inspect } from 'node:util';
+import { noteSystemCall } from '../../../model-check/internal.ts';
 import type { CallOptions } from '../programs/limits.ts';
 import { type Call, PROTOCOL_VERSION } from '../programs/protocol.ts';
 import { type JsonLine, ProgramError, ResponseReader } from '../programs/protocol-client.ts';
@@ -65,6 +67,7 @@ export class FunctionClient extends ResponseReader {
 
   private exchange(call: Call): JsonLine | Promise<JsonLine> {
     let response: unknown;
+    noteSystemCall();
     try {
       this.respond ??= this.createServer();
       if (typeof this.respond !== 'function')

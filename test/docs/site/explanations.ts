@@ -111,7 +111,7 @@ export function testExplanations(open: OpenSite): void {
   test('a double click starts a check without stopping it, and the button keeps the focus', async () => {
     const page = await openPage('/check.html#system=paxos&ballots=2&crashes=1');
     const button = page.locator('.controls button').first();
-    await button.dblclick({ position: { x: 10, y: 10 } });
+    await button.dblclick();
     await page.locator('.progress').getByText('states a second').waitFor();
     expect(await page.locator(':focus').innerText()).toBe('Stop');
     await page.keyboard.press('Enter');

@@ -92,6 +92,17 @@ describe('a comparison of objects by identity', () => {
     expect(await warningsOf(voting((self) => self.votedFor.name === nobody.name))).toEqual([]);
   });
 
+  test('gets a warning about a constant although the handler changes another initial part', async () => {
+    const nobody = { name: '' };
+    const vote: Handler = (self) => {
+      if (self.log.length > 0) return;
+      self.log.push(1);
+      self.isFree = self.votedFor === nobody;
+    };
+    const state = { votedFor: nobody, log: [], isFree: false };
+    expect(await warningsOf(alone({ state, steps: { vote } }))).toHaveLength(1);
+  });
+
   test('is not suspected if two parts start from one constant', async () => {
     const account = { balance: 1 };
     const transfer: Handler = ({ from, to }) => {
