@@ -36,7 +36,8 @@ test.each([
   const replay = (words: string) =>
     synod('replay', temporaryFile('bug.json', report), '--server', shaped(words));
   expect((await replay(`${server} votes`)).status).toBe(1);
-  expect((await replay(server)).status).toBe(3);
+  // Without votes, the run cannot show the bug, although a walk that branches off from the run may.
+  expect((await replay(server)).status).toBeOneOf([1, 3]);
 });
 
 test('a report says how to skip the lemma, and a skipped lemma hides no conflict', async () => {
