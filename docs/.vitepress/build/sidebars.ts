@@ -25,7 +25,6 @@ const start: Section = {
     'README.md',
     ...inDocs(
       'install',
-      'is-my-code-paxos',
       'first-acceptor',
       'reading-a-report',
       'warnings',
@@ -44,11 +43,11 @@ const specification: Section = {
 
 const learn: Section = {
   Learn: lessons('index', 'log', 'raft', 'argument', 'questions', 'specification'),
-  'Try it': inDocs('explorer', 'check'),
+  'Try it': inDocs('explorer'),
 };
 
 const check: Section = {
-  'Check your code': inDocs('your-own-service', 'whole-servers'),
+  'Check your code': inDocs('is-my-code-paxos', 'your-own-service', 'whole-servers', 'check'),
   'Check Paxos code': inDocs('your-own-implementation', 'port-protocol', 'port-check', 'multi-paxos-server'),
   'Check Raft code': inDocs('first-raft-server', 'your-own-raft', 'mit-lab'),
   'Check a design': [
