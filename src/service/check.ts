@@ -88,7 +88,10 @@ async function describeFailure(subject: Subject, failure: Failure, advice: strin
   return new Error(formatFailure(outcome, outcome.failure, advice), cause === undefined ? {} : { cause });
 }
 
-export function assertService(service: unknown): Promise<ServiceReport> {
+type Shrink = typeof shrinkFailure;
+
+/** @param shrink is replaced by the tests that need only the first failing run */
+export function assertService(service: unknown, shrink: Shrink = shrinkFailure): Promise<ServiceReport> {
   return inTurn(async () => {
     const subject = await parseService('assertService', service);
     const { failoverMs, canChangeMembers, exception, stall } = await pilot(subject);
@@ -109,10 +112,10 @@ export function assertService(service: unknown): Promise<ServiceReport> {
     };
     if (exception) {
       const plan = drawPlan(subject, subject.seed, report.failoverMs, canChangeMembers);
-      throw await reportViolation(subject, report, plan, exception);
+      throw await reportViolation(subject, report, plan, await shrink(subject, plan, exception));
     }
     if (stall) report.gaps.push(stall);
-    else await sample(subject, report, canChangeMembers);
+    else await sample(subject, report, canChangeMembers, shrink);
 
     if (report.gaps.length > 0)
       throw Object.assign(new Error(formatSample(subject, report, canChangeMembers)), { report });
@@ -123,7 +126,12 @@ export function assertService(service: unknown): Promise<ServiceReport> {
 }
 
 /** Takes the runs, and fills in the report. Throws at a violation. */
-async function sample(subject: Subject, report: ServiceReport, canChangeMembers: boolean): Promise<void> {
+async function sample(
+  subject: Subject,
+  report: ServiceReport,
+  canChangeMembers: boolean,
+  shrink: Shrink,
+): Promise<void> {
   const undecidedSeeds: number[] = [];
   let runsWithFewReplies = 0;
   for (let index = 0; index < subject.runs; index++) {
@@ -132,7 +140,8 @@ async function sample(subject: Subject, report: ServiceReport, canChangeMembers:
     const outcome = await run(subject, scenario);
     const repliesBefore = report.replies;
     addRun(report, outcome);
-    if (outcome.failure) throw await reportViolation(subject, report, plan, outcome.failure);
+    if (outcome.failure)
+      throw await reportViolation(subject, report, plan, await shrink(subject, plan, outcome.failure));
     if (outcome.cluster.isTooLong) {
       const limit = formatCount(MAX_STEPS_PER_RUN, 'step');
       report.gaps.push(`the run of seed ${plan.seed} needs more than ${limit}; messages may be multiplying`);
@@ -179,9 +188,8 @@ async function reportViolation(
   subject: Subject,
   report: ServiceReport,
   plan: Plan,
-  found: Failure,
+  failure: Failure,
 ): Promise<Error> {
-  const failure = await shrinkFailure(subject, plan, found);
   const { property, message, length, scenario } = failure;
   report.verdict = 'violated';
   // Parsing drops the functions of timers, and the rest of the plan.

@@ -33,10 +33,13 @@ test('the stages of a sample of servers have names', async () => {
   const status = { beginStage: vi.fn(), update() {} };
   await sampleLogServers(
     { commands: [dictator()], callOptions: { timeout: 60, maxDeliveries: 4, status } },
-    { walks: 1, steps: 5, properties: ['agreement'] },
-    /* size */ 3,
+    { walks: 3, steps: 5, properties: ['agreement'] },
   );
-  expect(status.beginStage.mock.calls.flat()).toEqual(['3 servers (1/2)', 'searches (2/2)']);
+  expect(status.beginStage.mock.calls.flat()).toEqual([
+    '3 servers (1/3)',
+    '4 servers (2/3)',
+    '5 servers (3/3)',
+  ]);
 });
 
 test('the estimate of a stage says that it is only for one search', () => {

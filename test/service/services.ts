@@ -2,6 +2,7 @@ import { cpSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { assertService, type Service, type ServiceHost, type ServiceReport } from '../../src/index.ts';
+import { assertService as checkService } from '../../src/service/check.ts';
 import { root, temporaryFolder } from '../cli/run.ts';
 
 // biome-ignore lint/suspicious/noExplicitAny: the tests change services at will
@@ -66,3 +67,7 @@ export const failureOf = (service: Any): Promise<Error & { report: ServiceReport
     () => Promise.reject(new Error('the sample has passed')),
     (error) => error,
   );
+
+/** Returns the failure of the first failing run. Shortening and explaining that run would take most of a test's time. */
+export const findViolation = (service: Any): Promise<Any> =>
+  checkService(service, (_subject, _plan, failure) => Promise.reject(failure)).catch((failure) => failure);
