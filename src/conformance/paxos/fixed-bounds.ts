@@ -106,3 +106,10 @@ export function enlargeToFixedBounds(
     ...(Object.keys(reach).length > 0 && { reach }),
   };
 }
+
+/** Returns the bounds in the configuration of a report, without the fields that `enlargeToFixedBounds` adds for a replay. */
+export const withoutOptionalFields = ({
+  peers: _,
+  changesAfter: __,
+  ...bounds
+}: Record<string, unknown>): object => bounds;

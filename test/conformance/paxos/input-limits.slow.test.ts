@@ -188,6 +188,9 @@ describe('a replay', () => {
     const bounds = '--election asynchronous --acceptors 1 --slots 1 --walks 20'.split(' ');
     const found = await report('multi-paxos', '--leader', forgets, ...bounds);
     expect(found.configuration).toMatchObject({ peers: true });
+    expect(await report('multi-paxos', '--leader', wrap('leader', needsPeers), ...bounds)).not.toMatchObject({
+      verdict: 'violated',
+    });
     const replay = (leader: string) => synod('replay', temporaryFile('bug.json', found), '--leader', leader);
     expect([(await replay(forgets)).status, (await replay(wrap('leader', needsPeers))).status]).toEqual([
       1, 0,
