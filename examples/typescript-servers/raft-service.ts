@@ -10,7 +10,8 @@ export function startRaft(host: ServiceHost<Message>, mistake?: Mistake): Servic
   const { disk } = host;
   const counter = new Counter();
   let saved = disk.read() || '{"term":0,"vote":null,"log":[]}';
-  let writes = 0;
+  // If only the process has died, the file that it has just read may never have been synced.
+  let writes = 1;
   let syncedWrites = 0;
   let cancelTimer = () => {};
 

@@ -6,6 +6,7 @@ import { inputs, model } from '../../examples/typescript-servers/counter.ts';
 import { startMultiPaxos } from '../../examples/typescript-servers/multi-paxos-service.ts';
 import { startRaft } from '../../examples/typescript-servers/raft-service.ts';
 import { assertMultiPaxosSample, assertRaftSample, assertService, wrapService } from '../../src/index.ts';
+import { budget } from '../budget.ts';
 import { root } from '../cli/run.ts';
 import { matches } from '../docs/documents.ts';
 import { type Any, failureOf } from './services.ts';
@@ -20,6 +21,12 @@ describe.each([
   ['multi-paxos', startMultiPaxos, assertMultiPaxosSample],
   ['raft', startRaft, assertRaftSample],
 ] as const)('the counter on %s', (system, start, assertSample) => {
+  test('passes', async () => {
+    // The guide opens with the default check of the Raft server.
+    const size = budget({ ci: system === 'raft' ? {} : { runs: 300 }, night: {} });
+    expect((await assertService({ ...createService(start), ...size, quiet: true })).verdict).toBe('sampled');
+  });
+
   test('works in a cluster of one', async () => {
     const report = await assertService({ ...createService(start), servers: [1], runs: 20, quiet: true });
     expect(report.replies).toBeGreaterThan(200);
