@@ -291,5 +291,5 @@ test.each(['initial', 'step', 'restart'])('an async %s is refused with a link', 
   const acceptor = { ...proposerOf(createEmpty), initial: () => ({ ...spec.acceptor.initial }), step: vote };
   await expect(
     check({ acceptor: { ...acceptor, [name]: () => Promise.reject(new Error('late')) } }, { crashes: 1 }),
-  ).rejects.toThrow(/^assertRoles: the acceptor returns a promise.*#async-code$/);
+  ).rejects.toThrow(/^assertRoles: the acceptor returns a promise.*\/async-roles\.md$/);
 });

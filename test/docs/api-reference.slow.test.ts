@@ -44,7 +44,7 @@ test('a type is shown as the source writes it, with links to its parts', () => {
 test('each function that a guide names has an example', () => {
   // The steps of an earlier upgrade are a part of the changelog, and no guide.
   const guides = readdirSync(join(root, 'docs'))
-    .filter((name) => name.endsWith('.md') && name !== 'upgrade-from-0-11.md')
+    .filter((name) => name.endsWith('.md') && !name.startsWith('upgrade-from-'))
     .map((name) => `docs/${name}`);
   const text = ['README.md', 'spec/README.md', ...guides].map(readGeneratedFile).join('\n');
   const named = exported.filter(

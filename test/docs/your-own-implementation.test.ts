@@ -17,7 +17,7 @@ const exchanges = exchangesIn('port-protocol.md');
 
 test.each([
   ['port-protocol.md', [2, 6, 4, 8, 4]],
-  ['your-own-raft.md', [4]],
+  ['raft-reference.md', [4]],
 ])('the JSON lines in %s alternate between valid calls and responses', (name, lengths) => {
   const shown = exchangesIn(name);
   expect(shown.map(({ length }) => length)).toEqual(lengths);
@@ -54,5 +54,5 @@ test.each(['acceptor', 'proposer'])('the guide shows the glue of the async %s as
   const read = (path: string): string => readFileSync(join(root, path), 'utf8').replaceAll(/^ +/gm, '');
   const source = read(`examples/typescript-async/test/run-${role}.ts`);
   const [, glue] = source.split('await serve');
-  expect(read('docs/your-own-implementation.md')).toContain(`await serve${glue}`);
+  expect(read('docs/async-roles.md')).toContain(`await serve${glue}`);
 });

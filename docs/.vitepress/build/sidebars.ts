@@ -25,6 +25,7 @@ const start: Section = {
     'README.md',
     ...inDocs(
       'install',
+      'first-bug',
       'first-acceptor',
       'reading-a-report',
       'warnings',
@@ -48,10 +49,19 @@ const learn: Section = {
 
 const check: Section = {
   'Check your code': inDocs('is-my-code-paxos', 'your-own-service', 'whole-servers', 'check'),
-  'Check Paxos code': inDocs('your-own-implementation', 'port-protocol', 'port-check', 'multi-paxos-server'),
-  'Check Raft code': inDocs('first-raft-server', 'your-own-raft', 'mit-lab'),
+  'Check Paxos code': inDocs(
+    'your-own-implementation',
+    'roles-in-typescript',
+    'async-roles',
+    'roles-in-any-language',
+    'port-protocol',
+    'port-check',
+    'multi-paxos-server',
+    'multi-paxos-reference',
+  ),
+  'Check Raft code': inDocs('first-raft-server', 'your-own-raft', 'raft-reference', 'mit-lab'),
   'Check a design': [
-    ...inDocs('first-bug', 'your-own-system', 'liveness', 'low-level-systems'),
+    ...inDocs('your-own-system', 'liveness', 'low-level-systems'),
     'examples/protocols/README.md',
     'examples/protocols/since-2001/README.md',
   ],
@@ -65,10 +75,10 @@ const store: Section = {
 
 const reference: Section = {
   Reference: [
-    ...inDocs('cli', 'api', 'glossary'),
+    ...inDocs('cli', 'api', 'report-reference', 'glossary'),
     API_INDEX,
     'CHANGELOG.md',
-    ...inDocs('upgrade-from-0-11', 'errata'),
+    ...inDocs('upgrade-from-0-12', 'upgrade-from-0-11', 'errata'),
   ],
   'Known mistakes': [
     'docs/gallery.md',
@@ -96,12 +106,14 @@ const SECTIONS = [start, specification, learn, check, store, reference, backgrou
 /** The table of contents is part of the package, which has no such files. */
 const UNPACKED_PAGES = [API_INDEX, 'CONTRIBUTING.md'];
 
-/** Returns the headings of all sidebars in order, each with its pages in the package. */
+/** Returns the headings of all sidebars in order, each with its pages in the package. A page is listed only once. */
 export function listContents(): { heading: string; pages: { file: string; title: string }[] }[] {
-  return SECTIONS.flatMap((section) => Object.entries(section)).map(([heading, files]) => ({
+  const groups = SECTIONS.flatMap((section) => Object.entries(section));
+  const findFirstHeading = (file: string) => groups.find(([, files]) => files.includes(file))![0];
+  return groups.map(([heading, files]) => ({
     heading,
     pages: files
-      .filter((file) => !UNPACKED_PAGES.includes(file))
+      .filter((file) => !UNPACKED_PAGES.includes(file) && findFirstHeading(file) === heading)
       .map((file) => ({ file, title: readTitle(file) })),
   }));
 }
