@@ -55,9 +55,10 @@ export class Calm {
   async measureFailovers(): Promise<number[]> {
     const { cluster, world } = this;
     const machines = [...cluster.machines.values()];
+    const failsOver = machines.length >= 3 && !cluster.subject.skip.includes('survives-minority');
     const durations: number[] = [];
     for (const machine of machines) world.start(machine);
-    for (const down of [[], ...(machines.length < 3 ? [] : machines.map((machine) => [machine]))]) {
+    for (const down of [[], ...(failsOver ? machines.map((machine) => [machine]) : [])]) {
       const startedAt = world.now;
       await this.surviveOutage(down, /* requests */ 1);
       if (cluster.hasEnded) break;
@@ -95,6 +96,7 @@ export class Calm {
       await this.expect('recovers', clients.changeMembers(members), describe);
     };
     await askForMembers();
+    // A service may call `done` while the new members are still learning the last decisions of the old ones.
     if (id > 0) await world.wait(world.toMs(SETTLING));
     await askForMembers();
     await world.wait(0);

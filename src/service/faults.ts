@@ -29,6 +29,10 @@ export class Faults {
     this.machines = [...world.cluster.machines.values()];
   }
 
+  get flakyServer(): string | undefined {
+    return this.plan.hasFlakyServer ? this.world.cluster.change.members.at(-1) : undefined;
+  }
+
   /** @param target the server to hit. By default, it is often the one that has replied last, and so probably leads. */
   inflict(fault: Fault, target?: Machine): void {
     const { world, chance } = this;
@@ -84,14 +88,16 @@ export class Faults {
     const { members } = world.cluster.change;
     const order = [...new Set([victim.id, ...chance.shuffle(members)])];
     const minority = order.slice(0, Math.max(1, (members.length - 1) >> 1));
-    const bridge = chance.happens(plan.bridging) ? order.at(-1) : undefined;
+    const bridge = chance.happens(plan.bridging) ? (this.flakyServer ?? order.at(-1)) : undefined;
     this.heal();
     const isCut: IsCut = (from, to) =>
       from !== bridge && to !== bridge && minority.includes(from) !== minority.includes(to);
     this.cut(ms, this.listLinks(isCut));
     for (const machine of this.machines) {
       const losesPower = bridge ? machine.id === bridge : chance.happens(plan.outage);
-      if (losesPower && !minority.includes(machine.id)) world.restart(machine, { keeps: 0 });
+      // If the leader restarts too, both sides campaign at about the same time, and both need the bridge's vote.
+      const startsDuel = bridge !== undefined && plan.hasFlakyServer;
+      if (startsDuel || (losesPower && !minority.includes(machine.id))) world.restart(machine, { keeps: 0 });
     }
   }
 

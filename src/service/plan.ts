@@ -30,10 +30,12 @@ interface Style {
   /** The probabilities that a rate of noise is above 0, and that servers restart after some sign. */
   readonly noise: number;
   readonly restarting: number;
-  /** The choices for the fields of the plan. */
+  /** The choices for the fields of the plan, and for its `restartSign`. */
   readonly resting: readonly number[];
   readonly patience: readonly number[];
   readonly aiming: readonly number[];
+  readonly bridging: readonly number[];
+  readonly signs: readonly Sign[];
 }
 
 /** Many kinds of fault strike at any time. */
@@ -45,9 +47,12 @@ const WILD: Style = {
   resting: [0.4, 0.8],
   patience: [0, 0.3, 0.6, 1],
   aiming: [0, 0.5],
+  bridging: [0, 0.5],
+  signs: ['write', 'write', 'rewrite', 'rewrite', 'rewrite', 'rare'],
 };
 /** The quorum changes just as a server does something. */
 const AIMED: Style = {
+  ...WILD,
   kinds: ['quorum'],
   density: 0.06,
   noise: 0.3,
@@ -59,9 +64,24 @@ const AIMED: Style = {
 /** The members change too. */
 const MOVING: Style = { ...AIMED, kinds: ['quorum', 'members'], restarting: 0.3, resting: [0, 0.4] };
 /** The network and the disks are so fast that an election and a write fit into the last moments of a lease. */
-const FAST: Style = { ...AIMED, noise: 0.05, restarting: 0.3, resting: [0.4, 0.8], aiming: [0, 0.5, 1] };
-const STYLES = [WILD, WILD, WILD, AIMED, AIMED, AIMED, AIMED, AIMED, MOVING, MOVING, FAST, FAST, FAST];
-const RESTART_SIGNS: readonly Sign[] = ['write', 'write', 'rewrite', 'rewrite', 'rewrite', 'rare'];
+const FAST: Style = {
+  ...AIMED,
+  noise: 0.05,
+  restarting: 0.3,
+  resting: [0.4, 0.8],
+  aiming: [0, 0.5, 1],
+  bridging: [0, 0.5, 1],
+};
+/** One server loses power after it has sent a message, and rivals often reach each other only through that server. */
+const FLAKY: Style = {
+  ...AIMED,
+  restarting: 1,
+  resting: [0, 0.4],
+  aiming: [1],
+  bridging: [0.5],
+  signs: ['send'],
+};
+const STYLES = [WILD, WILD, WILD, AIMED, AIMED, AIMED, AIMED, AIMED, MOVING, MOVING, FAST, FAST, FAST, FLAKY];
 
 /** All durations are multiples of the failover time. */
 export interface Plan extends Setup {
@@ -82,6 +102,8 @@ export interface Plan extends Setup {
   readonly restartSign: Sign | undefined;
   readonly restartRate: number;
   readonly sparesReplier: boolean;
+  /** Whether only the last member restarts after that sign. That member is then also the bridge of a quorum. */
+  readonly hasFlakyServer: boolean;
   /** Whether a restarted server gets old messages, which test whether it still knows how it has answered. */
   readonly echoesAtStart: boolean;
   readonly clients: number;
@@ -111,19 +133,22 @@ export function drawPlan(
   const chance = new Chance(seed, STREAMS.plan);
   const style = chance.oneOf(STYLES);
   const isFast = style === FAST;
+  const isFlaky = style === FLAKY;
   const drawRate = (min: number, max: number) =>
     chance.happens(style.noise) ? chance.spanning(min, max) : 0;
   const members = chance.oneOf(subject.servers);
   const possible = FAULTS.filter((kind) => canChangeMembers || kind !== 'members');
   const kinds = possible.filter((kind) => style.kinds.includes(kind) || chance.happens(style.density));
-  const restartSign = chance.happens(style.restarting) ? chance.oneOf(RESTART_SIGNS) : undefined;
+  const restartSign = chance.happens(style.restarting) ? chance.oneOf(style.signs) : undefined;
+  // A rewrite is rare, and a flaky server must forget most of what it has said.
+  const restartsMostly = restartSign === 'rewrite' || isFlaky;
   const isReadOnly = chance.happens(isFast ? 0.6 : 0.05);
   return {
     seed,
     failoverMs,
     members,
     spares: kinds.includes('members') ? Math.min(MAX_SERVERS - members, chance.nextIntBelow(4)) : 0,
-    isHasty: isFast || chance.happens(0.25),
+    isHasty: isFast || isFlaky || chance.happens(0.25),
     kinds,
     faults: kinds.length === 0 ? 0 : Math.floor(chance.spanning(10, 40)),
     maxChanges: chance.oneOf([1, Infinity, Infinity]),
@@ -132,12 +157,13 @@ export function drawPlan(
     aiming: chance.oneOf(style.aiming),
     healing: chance.oneOf([0, 0.5, 1]),
     together: chance.oneOf([0, 0.5, 1]),
-    bridging: chance.oneOf(isFast ? [0, 0.5, 1] : [0, 0.5]),
+    bridging: chance.oneOf(style.bridging),
     // A write that has survived a restart without a sync is lost only with the power.
     outage: chance.oneOf(restartSign === 'write' ? [0.5, 1] : [0, 0, 0.5]),
     restartSign,
-    restartRate: restartSign === 'rewrite' ? chance.spanning(0.6, 1) : chance.spanning(0.08, 0.5),
-    sparesReplier: restartSign !== 'rewrite' && chance.happens(0.7),
+    restartRate: restartsMostly ? chance.spanning(0.6, 1) : chance.spanning(0.08, 0.5),
+    sparesReplier: !restartsMostly && chance.happens(0.7),
+    hasFlakyServer: isFlaky,
     echoesAtStart: chance.happens(0.75),
     clients: subject.sessions ? 2 + chance.nextIntBelow(4) : 2,
     isReadOnly,

@@ -3,10 +3,10 @@ import type { Machine } from './machine.ts';
 import type { Event } from './steps.ts';
 
 /**
- * A server has finished its start, has written, has synced a replaced file, or has taken a kind of step that is rare in this run. A rare step
- * that answers one message with several is taken for a takeover.
+ * A server has finished its start, has sent a message, has written, has synced a replaced file, or has taken a kind of
+ * step that is rare in this run. A rare step that answers one message with several is taken for a takeover.
  */
-export type Sign = 'start' | 'write' | 'rewrite' | 'rare' | 'takeover';
+export type Sign = 'start' | 'send' | 'write' | 'rewrite' | 'rare' | 'takeover';
 
 const LETTERS_OF_A_KIND = 24;
 /** A kind of step is rare while its count is at most this number, or this fraction of the average count. */
@@ -49,6 +49,7 @@ export class Observer {
       return ['start'];
     }
     const signs: Sign[] = [];
+    if (sentCount > 0) signs.push('send');
     if (hasWritten) signs.push('write');
     if (hasSyncedRewrite) signs.push('rewrite');
     if (isRare) signs.push('rare');

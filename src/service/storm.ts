@@ -23,6 +23,8 @@ const AIMS: readonly { readonly sign?: Sign; readonly replies: number }[] = [
 const ODDS = { skipsSign: 0.5, hitsSignaller: 0.5, keepsWrites: 0.7 };
 /** More restarts between two faults would only keep the cluster down. */
 const MAX_RESTARTS_AFTER_SIGNS = 4;
+/** A visit causes steps, which may lead to further visits, so their number between two faults needs a limit too. */
+const MAX_VISITS = 16;
 
 export class Storm {
   private readonly plan: Plan;
@@ -36,6 +38,7 @@ export class Storm {
   private readonly probes: { readonly client: Client; sentAt: number }[];
   private readonly visitor: { readonly client: Client; restsUntil: number };
   private restartsSinceFault = 0;
+  private visitsSinceFault = 0;
   /** The sign for which the next fault waits, and the server that has given it. */
   private aim: { readonly sign?: Sign | undefined; signaller?: Machine } = {};
 
@@ -76,6 +79,7 @@ export class Storm {
       const kinds = chance.happens(plan.together) && drawn.length > 0 ? drawn : [chance.oneOf(plan.kinds)];
       for (const kind of kinds) if (!cluster.hasEnded) this.faults.inflict(kind, target);
       this.restartsSinceFault = 0;
+      this.visitsSinceFault = 0;
     }
     await this.wait(3);
   }
@@ -114,14 +118,15 @@ export class Storm {
     const maySkip = aim.sign !== 'takeover';
     if (aim.sign && signs.includes(aim.sign) && !(maySkip && chance.happens(ODDS.skipsSign)))
       aim.signaller = machine;
-    const hasActed = sentCount > 0 || signs.includes('write');
+    const hasActed = signs.includes('send') || signs.includes('write');
     if (plan.hasVisitor && hasActed && signs.includes('rare') && event.type !== 'request')
       this.visit(machine.id);
     if (plan.sparesReplier && machine.id === world.latestReplier) return;
     if (this.restartsSinceFault >= MAX_RESTARTS_AFTER_SIGNS) return;
+    if (plan.hasFlakyServer && machine.id !== this.faults.flakyServer) return;
     if (!(plan.restartSign && signs.includes(plan.restartSign) && chance.happens(plan.restartRate))) return;
     this.restartsSinceFault += 1;
-    world.restart(machine, chance.happens(ODDS.keepsWrites) ? { keeps: 1 } : {});
+    world.restart(machine, !plan.hasFlakyServer && chance.happens(ODDS.keepsWrites) ? { keeps: 1 } : {});
   }
 
   private work(client: Client): void {
@@ -137,7 +142,8 @@ export class Storm {
   private visit(server: string): void {
     const { world, visitor, clients } = this;
     const { client } = visitor;
-    if (world.now < visitor.restsUntil) return;
+    if (world.now < visitor.restsUntil || this.visitsSinceFault >= MAX_VISITS) return;
+    this.visitsSinceFault += 1;
     client.server = server;
     if (client.open) world.send(server, client.open);
     else

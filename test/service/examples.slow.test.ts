@@ -7,9 +7,11 @@ import { startMultiPaxos } from '../../examples/typescript-servers/multi-paxos-s
 import { startRaft } from '../../examples/typescript-servers/raft-service.ts';
 import { assertMultiPaxosSample, assertRaftSample, assertService, wrapService } from '../../src/index.ts';
 import { budget } from '../budget.ts';
-import { root } from '../cli/run.ts';
+import { root, temporaryFile } from '../cli/run.ts';
 import { matches } from '../docs/documents.ts';
 import { type Any, failureOf } from './services.ts';
+
+const guide = readFileSync(join(root, 'docs/your-own-service.md'), 'utf8');
 
 const createService = (start: Any, mistake?: string) => ({
   start: (host: Any) => start(host, mistake),
@@ -43,10 +45,22 @@ describe.each([
 });
 
 test('the guide shows the real report of a stale read', async () => {
-  const guide = readFileSync(join(root, 'docs/your-own-service.md'), 'utf8');
   const shown = /```text\n(.*?)\n```/s.exec(guide)![1]!.split('\n');
   const { message } = await failureOf(createService(startRaft, 'reads-unconfirmed'));
   expect(matches(shown, message.split('\n')), message).toBe(true);
+});
+
+test("the guide's smallest server passes, and fails without its sync or its sessions", async () => {
+  const source = /```ts\n(import type .*?)```/s.exec(guide)![1]!;
+  const createSingleServer = async (text: string) => {
+    const { start } = await import(temporaryFile('server.ts', text));
+    return { start, model, inputs, servers: [1], runs: 200, quiet: true };
+  };
+  expect((await assertService(await createSingleServer(source))).verdict).toBe('sampled');
+  for (const removed of ['await ', ' && isNew']) {
+    const { report } = await failureOf(await createSingleServer(source.replace(removed, '')));
+    expect(report.violation?.property).toBe('linearizable');
+  }
 });
 
 test('wrapService names what it lacks', async () => {
