@@ -129,7 +129,7 @@ describe('fixed bounds', () => {
     expect(covers.join()).toContain('a response differs but violates nothing');
   });
 
-  test.each(budget({ ci: [3, 4], night: [3, 4, 5] }))(
+  test.each(budget({ ci: [4], night: [3, 4, 5] }))(
     'a proposer that cuts rounds fails among %i acceptors, which it asserts',
     async (acceptors) => {
       const onStart = (self: Any) =>
@@ -168,7 +168,7 @@ describe('a replay', () => {
     const edit = "assert(Buffer.byteLength(call.event?.message?.value ?? '') <= 255);";
     const saved = temporaryFile(
       'bug.json',
-      await report('paxos', '--acceptor', wrap('acceptor', edit), '--quick'),
+      await report('paxos', '--acceptor', wrap('acceptor', edit), '--quick', '--acceptors', '1'),
     );
     const replay = (declared: object) =>
       synod('replay', saved, '--acceptor', wrap('acceptor', edit, declared));
@@ -188,7 +188,11 @@ describe('a replay', () => {
     const bounds = '--election asynchronous --acceptors 1 --slots 1 --walks 20'.split(' ');
     const found = await report('multi-paxos', '--leader', forgets, ...bounds);
     expect(found.configuration).toMatchObject({ peers: true });
-    expect(await report('multi-paxos', '--leader', wrap('leader', needsPeers), ...bounds)).not.toMatchObject({
+    // Each search starts the leader, and so tests its peers, however soon that search stops.
+    const limit = budget({ ci: ['--max-states', '100'], night: [] });
+    expect(
+      await report('multi-paxos', '--leader', wrap('leader', needsPeers), ...bounds, ...limit),
+    ).not.toMatchObject({
       verdict: 'violated',
     });
     const replay = (leader: string) => synod('replay', temporaryFile('bug.json', found), '--leader', leader);

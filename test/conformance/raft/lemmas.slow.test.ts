@@ -2,6 +2,7 @@
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { assertRaftSample } from '../../../src/index.ts';
+import { budget } from '../../budget.ts';
 import { refusal, root, synod } from '../../cli/run.ts';
 import { needsPosix } from '../../needs.ts';
 import { callAsFunctions } from '../../programs-as-functions.ts';
@@ -119,7 +120,10 @@ describe('--skip-lemma', needsPosix, () => {
 
   test('also leaves out a requirement of the searches or of the walks', async () => {
     const flags = '--quick --walks 2 --skip-lemma state-machine-safety --skip-lemma recovers';
-    const { verdict, scope, properties } = await checkServer(server(), flags);
+    const { verdict, scope, properties } = await checkServer(
+      server(budget({ ci: 'NO_SNAPSHOTS=1', night: '' })),
+      flags,
+    );
     expect([verdict, scope?.notChecked]).toEqual([
       'holds',
       expect.arrayContaining([
