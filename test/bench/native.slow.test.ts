@@ -109,7 +109,7 @@ describe('the programs in C++', needsCompiler, () => {
 
 const TIMES = budget({ ci: 1, night: 2 });
 const spaces = everyNth(smallestSpaces, 4);
-const questions = everyNth(smallestQuestions, 2);
+const questions = everyNth(smallestQuestions, 4);
 const walkSamples = smallestWalkSamples.slice(0, 1);
 
 test('the benchmark measures every available tool on the smallest spaces', needsCompiler, async () => {

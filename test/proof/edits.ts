@@ -106,7 +106,7 @@ export const HARMFUL_EDITS: Record<string, [name: string, edit: Edit, claim: str
     ['the ballot is not durable', inLeader('.pick({ ballot: true })', '.pick({})'), 'a crash: the leader has used no higher ballot, and no slot from `next` on in this one'],
   ],
   plainReplicaOf: [
-    ['votes of different ballots add up', inReplica(' && compareBallots(proposal.ballot, ballot) === 0', ''), 'given accepted: only chosen values are learned'],
+    ['votes of different ballots add up in a slot', inReplica(' && compareBallots(proposal.ballot, ballot) === 0', ''), 'given accepted: only chosen values are learned'],
     ['votes of different slots add up', inReplica('proposal.slot === slot && ', ''), 'given accepted: only chosen values are learned'],
     ['a reminder announces the value of the vote', inReplica('decisions(id, announcesTo, [entry])', 'decisions(id, announcesTo, [{ slot, value: event.message.value }])'), 'rule remind, given accepted: the decision message is justified'],
     ['a decision is recorded in the next slot', inReplica('slot: event.message.slot,', 'slot: event.message.slot + 1,'), 'given decision: only chosen values are learned'],
