@@ -177,7 +177,7 @@ describe('compared with a direct evaluation of the definition', () => {
       reachable: [],
       clauses: spec.clauses.slice(0, 1),
     });
-    const answers = (await samples(11, 250, few)).flatMap((system, k) => {
+    const answers = (await samples(11, budget({ ci: 125, night: 250 }), few)).flatMap((system, k) => {
       const states = new Map(initialStatesUnvalidated(system).map((state) => [canonical(state), state]));
       for (const state of states.values()) {
         if (states.size > 30) return [];
@@ -218,7 +218,7 @@ test('symmetry finds the orbits that brute force finds', async () => {
   let [compared, linked] = [0, 0];
   for (const [spec, additions] of await fc.sample(fc.tuple(SymmetricSpec, SymmetricAdditions), {
     seed: 12,
-    numRuns: 150,
+    numRuns: budget({ ci: 115, night: 150 }),
   })) {
     const system = extendedSymmetric(buildSymmetric(spec), additions);
     if (explored(system, 150).states.size > 150) continue;

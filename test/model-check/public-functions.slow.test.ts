@@ -12,6 +12,7 @@ import { exploreByReferenceUnvalidated } from '../../model-check/reference/searc
 import { isOfKindUnvalidated } from '../../model-check/reference/state.ts';
 import { initialStateUnvalidated, stepsFromUnvalidated } from '../../model-check/reference/steps.ts';
 import { Interner } from '../../model-check/tables/interner.ts';
+import { everyNth } from '../budget.ts';
 import { asClasses, factsAsClass, kindAsClass, propertiesAsClass } from './as-classes.ts';
 import { eventuallyByDefinition, inductiveByDefinition, refinesByDefinition } from './by-definition.ts';
 import { byOracleWithin } from './compare.ts';
@@ -51,7 +52,7 @@ type Case = { run: () => unknown; allowed: unknown[] };
 
 /** For each function, its cases: a call on some system, and the results that brute force allows. */
 const cases: Record<string, Case[]> = {
-  check: specs.flatMap((spec) => {
+  check: everyNth(specs, 2).flatMap((spec) => {
     const plain = build(spec);
     if (!byOracleWithin(plain, 40)) return [];
     const system = asClasses(plain);

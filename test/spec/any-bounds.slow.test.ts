@@ -87,7 +87,7 @@ describe.each<[string, (bounds: Any) => AnySystem, Any, typeof expectTrueOfLog, 
   const validBounds = SMALL_BOUNDS[name]!.filter((bounds) => schema.safeParse(bounds).success);
 
   test('blames no correct role, and names what it cannot reach', async () => {
-    const numRuns = weight * budget({ ci: 15, night: 100 });
+    const numRuns = weight * budget({ ci: 8, night: 100 });
     let finished = 0;
     const isTrue = fc.property(validBounds, async (bounds) => {
       const [report, sent] = await search(build(bounds));

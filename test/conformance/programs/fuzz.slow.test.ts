@@ -194,12 +194,14 @@ function answeredBy(kind: Kind, { self, call }: { self: Self; call: Call }, line
   }
 }
 
-describe.each<Kind>(['stateless', 'stateful'])('5,000 corrupted responses of a %s program', (kind) => {
+const RESPONSE_COUNT = budget({ ci: 1500, night: 5000 });
+
+describe.each<Kind>(['stateless', 'stateful'])('corrupted responses of a %s program', (kind) => {
   test('are each either valid or refused with their line number', () => {
     const asked = recorded(kind);
     const chance = new RandomStream(SEED, kind.length);
     const counts = { garbage: 0, malformed: 0, taken: 0 };
-    for (let k = 0; k < 5000; k++) {
+    for (let k = 0; k < RESPONSE_COUNT; k++) {
       const each = asked[chance.nextIntBelow(asked.length)] as (typeof asked)[number];
       const line = spoilt(each.line, chance);
       const { answer, error } = answeredBy(kind, each, line);
@@ -228,9 +230,9 @@ describe.each<Kind>(['stateless', 'stateful'])('5,000 corrupted responses of a %
         expect(message, label).toMatchObject(to === undefined ? rest : { ...rest, to: [to].flat() });
       }
     }
-    expect(counts.garbage).toBeGreaterThan(1000);
-    expect(counts.malformed).toBeGreaterThan(200);
-    expect(counts.taken).toBeGreaterThan(100);
+    expect(counts.garbage).toBeGreaterThan(RESPONSE_COUNT / 5);
+    expect(counts.malformed).toBeGreaterThan(RESPONSE_COUNT / 25);
+    expect(counts.taken).toBeGreaterThan(RESPONSE_COUNT / 50);
   });
 });
 

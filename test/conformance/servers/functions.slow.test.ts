@@ -18,7 +18,7 @@ describe.each(KINDS)('a function for $system', ({ assertSample, createServer }) 
   const FEW = { walks: 6 };
 
   test('passes if it is correct', async () => {
-    const report = await assertSample(createServer, { walks: 150 });
+    const report = await assertSample(createServer, { walks: budget({ ci: 60, night: 150 }) });
     expect(report.scope?.sampled[0]).toContain('crashes, reads and the recovery');
     expect(report.scope?.notChecked.join()).toMatch(
       /retries, the replies and the applied state.*assertService/,

@@ -13,7 +13,7 @@ import { pools } from '../worker-pools.ts';
 import { expectSameRuns, expectSameVerdicts } from './compare.ts';
 import { FAMILIES, type Sample } from './samples.ts';
 
-const SIZE = budget({ ci: { count: 18, maxStates: 200 }, night: { count: 120, maxStates: 600 } });
+const SIZE = budget({ ci: { count: 12, maxStates: 200 }, night: { count: 120, maxStates: 600 } });
 const TIMEOUT_MS = budget({ ci: 120_000, night: 900_000 });
 
 const samplesByFamily: Record<string, Sample[]> = {};

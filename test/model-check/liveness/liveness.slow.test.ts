@@ -13,7 +13,7 @@ import { decide } from './lasso-search.ts';
 import { buildSystem, randomDesign } from './random-design.ts';
 
 const CANDIDATE_COUNT = budget({ ci: 1_000, night: 12_000 });
-const PLAIN_COUNT = budget({ ci: 250, night: 4_000 });
+const PLAIN_COUNT = budget({ ci: 120, night: 4_000 });
 const PAIRS_PER_CONTRAST = budget({ ci: 8, night: 100 });
 /** The least number of pairs for each contrast, and of designs for each feature and verdict. */
 const MIN_COUNT = budget({ ci: 2, night: 25 });

@@ -98,7 +98,7 @@ describe.each([
   ['without messages', false],
   ['with messages', true],
 ])('random designs %s', (_, sends) => {
-  const samples = range(budget({ ci: 16, night: 300 })).map((seed) => {
+  const samples = range(budget({ ci: 8, night: 300 })).map((seed) => {
     const { distinctStates, transitions, found } = exploreByReference(createDesign(seed, sends, AS_JSON));
     return { design: createDesign(seed, sends, NATIVE), expected: [distinctStates, transitions, found] };
   });

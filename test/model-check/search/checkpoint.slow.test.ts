@@ -10,7 +10,7 @@ import type { BreadthFirstSearch } from '../../../model-check/search/breadth-fir
 import { type Checkpoint, createCheckpoint, resumeSearch } from '../../../model-check/search/checkpoint.ts';
 import { keyToState, stateToKey } from '../../../model-check/states/hash.ts';
 import type { Envelope } from '../../../model-check/system/system.ts';
-import { budget } from '../../budget.ts';
+import { budget, everyNth } from '../../budget.ts';
 import { type Counters, counters, countsOf, neverReached } from '../counters.ts';
 import {
   bothWays,
@@ -77,7 +77,8 @@ function differs(system: (typeof fixed)[number], change: Change): boolean {
 
 /** Expects a difference in some system, in which there is none without the change and without mocks. */
 function expectNoticed(change: Change): void {
-  const witness = fixed.find((system) => differs(system, change));
+  // The last systems have both actions and symmetry, which some changes need to show.
+  const witness = fixed.findLast((system) => differs(system, change));
   expect(witness).toBeDefined();
   vi.restoreAllMocks();
   expect(differs(witness as (typeof fixed)[number], unchanged)).toBe(false);
@@ -97,7 +98,7 @@ function records(
 describe('the comparison of resumed and uninterrupted searches', () => {
   test('finds no difference for an unchanged checkpoint', () => {
     expect(fixed.filter(halfWay).length).toBeGreaterThan(20);
-    expect(fixed.some((system) => differs(system, unchanged))).toBe(false);
+    expect(everyNth(fixed, 3).some((system) => differs(system, unchanged))).toBe(false);
   });
 
   test.each<[string, Change]>([

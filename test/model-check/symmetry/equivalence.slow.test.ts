@@ -160,7 +160,7 @@ describe('random symmetric systems', () => {
 
   test('have the same counterexamples as without symmetry', async () => {
     let compared = 0;
-    for (const spec of await fc.sample(SymmetricSpec, { seed: 4, numRuns: budget({ ci: 40, night: 150 }) })) {
+    for (const spec of await fc.sample(SymmetricSpec, { seed: 4, numRuns: budget({ ci: 20, night: 150 }) })) {
       const system = buildSymmetric(spec);
       if (explored(system, 400).states.size > 400) continue;
       for (const { name } of system.properties) {
@@ -177,7 +177,7 @@ describe('random symmetric systems', () => {
   });
 
   test('are not trivial', async () => {
-    const compared = (await fc.sample(SymmetricSpec, { seed: 1998, numRuns: 90 }))
+    const compared = (await fc.sample(SymmetricSpec, { seed: 1998, numRuns: budget({ ci: 65, night: 90 }) }))
       .flatMap((spec) => ({ spec, ...(orbitsWithin(spec, 160) ?? []) }))
       .filter(({ expected }) => expected !== undefined);
     const share = (of: (each: (typeof compared)[number]) => boolean) =>

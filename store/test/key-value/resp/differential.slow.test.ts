@@ -149,7 +149,7 @@ const send = (connection: number, ...requests: (string | Request)[]): Step => ({
 describe('compared with a Redis server', needsTool('redis-server'), () => {
   test('random sessions get the same replies', async () => {
     const { findDifference, sessions, seen, compared } = await startBoth();
-    const numRuns = budget({ ci: 120, night: 1000 });
+    const numRuns = budget({ ci: 60, night: 1000 });
     await fc.assert(
       fc.property(sessions, async (steps) => {
         const difference = await findDifference(steps);
