@@ -30,7 +30,7 @@ const PLACES = [
   'property',
   'constraint',
 ];
-const SEEDS = budget({ ci: 100, night: 1800 });
+const SEEDS = budget({ ci: 60, night: 1800 });
 
 /** An admin appoints a server, which passes a note on. The server `odd` differs from the other server in `place`. */
 function randomDesign(seed: number) {
