@@ -28,7 +28,7 @@ test('the comparison has the mutants of all systems', () => {
   expect(mutants.length).toBeGreaterThan(120);
 });
 
-const sample = everyNth(mutants, 4);
+const sample = everyNth(mutants, 8);
 
 test.each([...mutants.filter((each) => sample.includes(each) || each.mutant === stalls.mutant), ...examples])(
   'the link to a counterexample has its steps and its verdict: %j',

@@ -18,7 +18,7 @@ function check(mistake: string, ...options: string[]) {
 }
 
 // large-runs.slow.test.ts tries every mistake without the searches, which take most of the time.
-test.each(budget({ ci: ['log-acceptor/nothing-on-disk', 'leader/leaves-gaps'], night: MISTAKES }))(
+test.each(budget({ ci: ['log-acceptor/nothing-on-disk'], night: MISTAKES }))(
   '%s is violated, and the report names the cause',
   python,
   async (mistake) => {

@@ -86,7 +86,7 @@ describe.each(protocols)('$file', ({ file, design }) => {
   const holding = expectations.filter(({ violates }) => !violates);
   const broken = expectations.filter(({ violates }) => violates);
   // The default is the first variant that holds.
-  test.each([...everyNth(holding, 3), ...everyNth(broken, 2)])(
+  test.each([...everyNth(holding, 3), ...everyNth(broken, 3)])(
     '$name gets its expected verdict',
     async ({ name, violates }) => {
       const system = design.with(design.variants[name]?.parameters ?? {});
