@@ -4,7 +4,7 @@ import { canonical, deepFreeze } from '../../json/canonical.ts';
 import { copyJson } from '../../json/draft.ts';
 import { isSameJson } from '../../json/equality.ts';
 import type { Warning } from '../../system/warning.ts';
-import { type Choice, forEachAlternative, runAlternative } from '../parts/choices.ts';
+import { type Choice, forEachAlternative, runAlternative, runWithIndexes } from '../parts/choices.ts';
 import type { Subject, Trial } from './samples.ts';
 
 /**
@@ -19,7 +19,7 @@ export function findForcedChoices({ properties, handlerTrials }: Subject): Warni
   const trialsByRule = Map.groupBy(handlerTrials.filter(isFair), ({ step }) => step!.rule!);
   return [...trialsByRule]
     .filter(([, trials]) => {
-      const results = trials.map((trial) => tryChoices(trial));
+      const results = trials.map(tryChoices);
       const effective = new Set(results.flatMap((result) => [...result.effective]));
       return results.some(
         (result) => result.effective.size > 0 && (result.hasIdleWrite || !result.idle.isSubsetOf(effective)),
@@ -34,45 +34,40 @@ export function findForcedChoices({ properties, handlerTrials }: Subject): Warni
 
 /** An empty list of options undoes what the handler has done so far. */
 export function findDiscardedEffects({ handlerTrials }: Subject): Warning[] {
-  return handlerTrials
-    .filter((trial) => tryChoices(trial, /* maxRuns */ 2).isDiscarded)
-    .map(({ place }) => ({
-      name: 'discarded-effect',
-      text: `${place} changes a state or sends, and then calls choose with an empty list, which undoes that; test for the empty list first`,
-    }));
+  return handlerTrials.filter(discardsEffect).map(({ place }) => ({
+    name: 'discarded-effect',
+    text: `${place} changes a state or sends, and then calls choose with an empty list, which undoes that; test for the empty list first`,
+  }));
+}
+
+/** Returns whether a handler has an effect, and its first call of `choose` then has no option. */
+function discardsEffect(trial: Trial): boolean {
+  const { run, hasEffect } = prepareRun(trial);
+  let hadOption = false;
+  const noteCall = () => {
+    hadOption = true;
+  };
+  try {
+    const { result } = runWithIndexes(run, [], noteCall, /* needsChoice */ false);
+    return result === undefined && !hadOption && hasEffect();
+  } catch {
+    // The sampled states need not occur together, so the handler may throw on them.
+    return false;
+  }
 }
 
 /**
  * Returns the options that are chosen in an alternative with an effect, those that are chosen in an alternative without
- * one, whether such an alternative writes, and whether the first call of `choose` discards an effect.
- *
- * @param maxRuns must be at least 2, because the first run only finds out whether the handler chooses
+ * one, and whether such an alternative writes.
  */
-function tryChoices(
-  trial: Trial,
-  maxRuns = Infinity,
-): { effective: Set<string>; idle: Set<string>; hasIdleWrite: boolean; isDiscarded: boolean } {
-  const { states, input, run } = trial;
+function tryChoices(trial: Trial): { effective: Set<string>; idle: Set<string>; hasIdleWrite: boolean } {
   const options = { effective: new Set<string>(), idle: new Set<string>(), hasIdleWrite: false };
-  let alternativeCount = 0;
-  let runCount = 0;
-  let hasEffect = false;
   const runOnce = () => {
-    if (++runCount > maxRuns) return undefined;
-    const copies = copyJson([...states]);
-    hasEffect = false;
-    try {
-      run(copies, copyJson(input), () => {
-        hasEffect = true;
-      });
-    } finally {
-      hasEffect ||= !isSameJson(copies, states);
-    }
-    return hasEffect;
+    const { run, hasEffect } = prepareRun(trial);
+    run();
+    return hasEffect();
   };
-  const noteAlternative = (effect: boolean | undefined, choice: Choice, indexes: readonly number[]) => {
-    // There is no alternative if the first call of `choose` has no option.
-    if (effect !== undefined || indexes.length > 0) alternativeCount++;
+  const noteAlternative = (effect: boolean | undefined, choice: Choice) => {
     if (effect === undefined) return;
     options.hasIdleWrite ||= !effect && writes(trial, choice);
     for (const [call, { value }] of choice.entries())
@@ -81,10 +76,22 @@ function tryChoices(
   try {
     forEachAlternative(runOnce, noteAlternative, /* needsChoice */ true);
   } catch {
-    // The sampled states need not occur together, so the handler may throw on them.
-    return { ...options, isDiscarded: false };
+    // The alternatives before the exception still count.
   }
-  return { ...options, isDiscarded: alternativeCount === 0 && hasEffect };
+  return options;
+}
+
+/** Prepares one run of a handler on copies of the states. `hasEffect` says whether it has changed them or has sent. */
+function prepareRun({ states, input, run }: Trial) {
+  const copies = copyJson([...states]);
+  const sent: unknown[] = [];
+  return {
+    run: () => {
+      run(copies, copyJson(input), (to) => void sent.push(to));
+      return sent;
+    },
+    hasEffect: () => sent.length > 0 || !isSameJson(copies, states),
+  };
 }
 
 /** Returns whether an alternative that runs on copies of the states throws on frozen ones. */

@@ -3,11 +3,12 @@
  * has no identity, and no fields that are undefined. After the search, sampled calls are therefore repeated with
  * arguments in which one of these two things is restored. A different result shows that the function depends on it.
  */
-import { addField, canonical, deepFreeze } from '../../json/canonical.ts';
+import { addField, deepFreeze } from '../../json/canonical.ts';
 import { isCollection } from '../../json/collections.ts';
 import { copyJson } from '../../json/draft.ts';
-import { isSameJson } from '../../json/equality.ts';
+import { hashOfJson, isSameJson } from '../../json/equality.ts';
 import type { Warning } from '../../system/warning.ts';
+import { Interner } from '../../tables/interner.ts';
 import type { Any, AnyMessage } from '../parts/types.ts';
 import { attempt, type Subject, type Trial } from './samples.ts';
 
@@ -23,41 +24,43 @@ interface Arguments {
 /** The names of the fields that are undefined somewhere, keyed by the path of their object. */
 type UndefinedFields = Map<string, Set<string>>;
 
-export function findObjectAssumptions(subject: Subject): Warning[] {
-  const { handlerTrials, claimTrials } = subject;
-  const undefinedFields = collectUndefinedFields(subject);
-  return [
-    ...[...handlerTrials, ...claimTrials].flatMap((trial) => findUseOfUndefined(trial, undefinedFields)),
-    // A handler may pick an element of a list, and then correctly find that very element again by its identity.
-    ...handlerTrials.flatMap((trial) => findUseOfIdentity(trial, /* sharesSiblings */ false)),
-    ...claimTrials.flatMap((trial) => findUseOfIdentity(trial, /* sharesSiblings */ true)),
-    ...[...handlerTrials, ...claimTrials].flatMap((trial) => findUseOfConstants(trial, subject)),
-  ];
+/** A trial, with the hash of its results on plain copies (see `hashResults`). */
+interface PlainTrial {
+  readonly trial: Trial;
+  readonly plainResults: number | null;
 }
 
-/** Finds the fields that are undefined in an initial state, after a handler, or in a sent message. */
-function collectUndefinedFields({ actors, handlerTrials: trials }: Subject): UndefinedFields {
-  const found: UndefinedFields = new Map();
+export function findObjectAssumptions({ actors, handlerTrials, claimTrials }: Subject): Warning[] {
+  // A field may be undefined in an initial state, after a handler, or in a sent message.
+  const undefinedFields: UndefinedFields = new Map();
   const collect = (object: Any, path: string) => {
     for (const field in object)
-      if (object[field] === undefined) found.set(path, (found.get(path) ?? new Set()).add(field));
+      if (object[field] === undefined) undefinedFields.getOrInsert(path, new Set()).add(field);
   };
   for (const { name, initials = [] } of actors)
     for (const initial of initials.slice(0, SAMPLED_INITIAL_STATES)) forEachObject(initial, name, collect);
-  for (const trial of trials)
-    attempt(() => {
-      const args = copyArguments(trial);
-      const { sent } = call(trial, args);
-      forEachArgumentObject(trial, { ...args, messages: sent.map(([, message]) => message) }, collect);
-    });
-  return found;
+  const handlers = handlerTrials.map((trial) => {
+    const inspect = (after: Arguments) => forEachArgumentObject(trial, after, collect);
+    return { trial, plainResults: hashResults(trial, { inspect }) };
+  });
+  const claims = claimTrials.map((trial) => ({ trial, plainResults: hashResults(trial) }));
+  const constants = new Map(actors.map(({ name, initial }) => [name, listConstants(initial)]));
+  return [
+    ...[...handlers, ...claims].flatMap((tried) => findUseOfUndefined(tried, undefinedFields)),
+    // A handler may pick an element of a list, and then correctly find that very element again by its identity.
+    ...handlers.flatMap((tried) => findUseOfIdentity(tried, /* sharesSiblings */ false)),
+    ...claims.flatMap((tried) => findUseOfIdentity(tried, /* sharesSiblings */ true)),
+    ...[...handlerTrials, ...claimTrials].flatMap((trial) => findUseOfConstants(trial, constants)),
+  ];
 }
 
-function findUseOfUndefined(trial: Trial, undefinedFields: UndefinedFields): Warning[] {
+function findUseOfUndefined(
+  { trial, plainResults }: PlainTrial,
+  undefinedFields: UndefinedFields,
+): Warning[] {
   if (undefinedFields.size === 0) return [];
-  const plainResults = describeResults(trial);
   const dependsOn = (fields: UndefinedFields) =>
-    plainResults !== describeResults(trial, (args) => restoreUndefined(trial, args, fields));
+    plainResults !== hashResults(trial, { vary: (args) => restoreUndefined(trial, args, fields) });
   if (!dependsOn(undefinedFields)) return [];
   // Name the objects that make a difference on their own, or else all of them.
   const causes = [...undefinedFields].filter((entry) => dependsOn(new Map([entry])));
@@ -79,37 +82,42 @@ function restoreUndefined(trial: Trial, args: Arguments, undefinedFields: Undefi
   });
 }
 
-function findUseOfIdentity(trial: Trial, sharesSiblings: boolean): Warning[] {
+function findUseOfIdentity({ trial, plainResults }: PlainTrial, sharesSiblings: boolean): Warning[] {
   const shared = copyArguments(trial);
   if (!shareEqualObjects(shared, sharesSiblings)) return [];
-  const sharedResults = describeResults(trial, (args) => takeFrozenParts(args, shared));
+  const sharedResults = hashResults(trial, { vary: (args) => takeFrozenParts(args, shared) });
   // A write to a shared object throws. That call says nothing, since the write would show in all places at once.
-  return sharedResults === null || sharedResults === describeResults(trial) ? [] : [warnOfIdentity(trial)];
+  return sharedResults === null || sharedResults === plainResults ? [] : [warnOfIdentity(trial)];
 }
 
 /**
  * Finds a comparison such as `self.votedFor === NOBODY`. Each part of a state that still has its initial value is
  * replaced by the very object that the design has declared.
  */
-function findUseOfConstants(trial: Trial, { actors }: Subject): Warning[] {
-  const placeConstants = ({ states }: Arguments, replace: (constant: object) => object): void => {
-    for (const [position, name] of trial.of.entries())
-      replaceInitialParts(states[position], actors.find((actor) => actor.name === name)?.initial, replace);
-  };
+function findUseOfConstants(trial: Trial, constants: ReadonlyMap<string, readonly Constant[]>): Warning[] {
+  const partAt = (whole: Any, path: readonly string[]) => path.reduce((part, key) => part?.[key], whole);
+  const present = trial.of.flatMap((name, position) =>
+    (constants.get(name) ?? [])
+      .map((constant) => ({ ...constant, path: [`${position}`, ...constant.path] }))
+      .filter(({ path, key, value }) => isSameJson(partAt(trial.states, path)?.[key], value)),
+  );
+  if (present.length === 0) return [];
+  const hashWith = (replace: (constant: object) => object) =>
+    hashResults(trial, {
+      vary: ({ states }) => {
+        for (const { path, key, value } of present) addField(partAt(states, path), key, replace(value));
+      },
+    });
   const placed: (readonly [constant: object, copy: object])[] = [];
   const placeCopy = (constant: object): object => {
     placed.push([constant, copyFlat(constant)]);
     return placed.at(-1)![1];
   };
-  placeConstants(copyArguments(trial), placeCopy);
-  if (placed.length === 0) return [];
-  const withCopies = describeResults(trial, (args) => placeConstants(args, placeCopy));
+  const withCopies = hashWith(placeCopy);
   // A write to a constant would show in all its places, so the constants that the function changes stay copies.
   const changed = new Set(placed.filter((pair) => !isSameJson(...pair)).map(([constant]) => constant));
-  const backups = new Map(placed.map(([constant]) => [constant as Any, copyFlat(constant)]));
-  const withConstants = describeResults(trial, (args) =>
-    placeConstants(args, (constant) => (changed.has(constant) ? copyFlat(constant) : constant)),
-  );
+  const backups = new Map(present.map(({ value }) => [value as Any, copyFlat(value)]));
+  const withConstants = hashWith((constant) => (changed.has(constant) ? copyFlat(constant) : constant));
   // The objects are the user's, so a write in a branch that only their identity opens must be undone.
   for (const [constant, backup] of backups) {
     if (isSameJson(constant, backup)) continue;
@@ -120,14 +128,20 @@ function findUseOfConstants(trial: Trial, { actors }: Subject): Warning[] {
   return withConstants === null || withConstants === withCopies ? [] : [warnOfIdentity(trial)];
 }
 
-/** Replaces the objects in a state that hold only primitives, and that equal the same part of the declared state. */
-function replaceInitialParts(whole: Any, declared: Any, replace: (constant: object) => object): void {
-  for (const [key, constant] of Object.entries<Any>(declared ?? {})) {
-    if (!isObject(constant) || isCollection(constant) || !isObject(whole?.[key])) continue;
-    if (Object.values(constant).some(isObject)) replaceInitialParts(whole[key], constant, replace);
-    else if (isSameJson(whole[key], constant)) addField(whole, key, replace(constant));
-  }
+/** An object of a declared state that holds only primitives. `path` leads to the object that has it under `key`. */
+interface Constant {
+  readonly path: readonly string[];
+  readonly key: string;
+  readonly value: object;
 }
+
+const listConstants = (declared: Any, path: readonly string[] = []): Constant[] =>
+  Object.entries<Any>(declared ?? {}).flatMap(([key, value]) => {
+    if (!isObject(value) || isCollection(value)) return [];
+    return Object.values(value).some(isObject)
+      ? listConstants(value, [...path, key])
+      : [{ path, key, value }];
+  });
 
 const isObject = (value: unknown): boolean => typeof value === 'object' && value !== null;
 
@@ -147,20 +161,16 @@ const warnOfIdentity = ({ place }: Trial): Warning => ({
  * @param sharesSiblings whether to replace equal elements of one list too
  */
 function shareEqualObjects({ states, messages }: Arguments, sharesSiblings: boolean): boolean {
-  const firstByText = new Map<string, object>();
+  const firsts = new Interner<object>(/* freeze */ (value) => value);
   let hasShared = false;
   const shareParts = (whole: Any) => {
     for (const [key, part] of Object.entries(whole)) {
       if (typeof part !== 'object' || part === null) continue;
-      const text = canonical(part);
-      const first = firstByText.get(text);
-      if (first && (sharesSiblings || !Array.isArray(whole) || !whole.includes(first))) {
+      const first = firsts.values[firsts.id(part)]!;
+      if (first !== part && (sharesSiblings || !Array.isArray(whole) || !whole.includes(first))) {
         addField(whole, key, deepFreeze(first));
         hasShared = true;
-      } else {
-        if (!first) firstByText.set(text, part);
-        shareParts(part);
-      }
+      } else shareParts(part);
     }
   };
   // An actor that the search has not explored has no sampled state.
@@ -178,25 +188,33 @@ function takeFrozenParts(copy: Any, original: Any): void {
   }
 }
 
+interface Hooks {
+  /** Changes the arguments before each call. */
+  vary?(args: Arguments): unknown;
+  /** Gets the states after each call, and the sent messages. */
+  inspect?(after: Arguments): void;
+}
+
 /**
- * Returns a text for the results of a trial, including the changed states and the sent messages. Returns null if
- * the function throws.
- *
- * @param vary changes the arguments before each call
+ * Returns a hash of the results of a trial, including the changed states and the sent messages. Returns null if
+ * the function throws. Texts of the results would take longer to build than all the calls take.
  */
-function describeResults(trial: Trial, vary?: (args: Arguments) => unknown): string | null {
-  const results: string[] = [];
+function hashResults(trial: Trial, { vary, inspect }: Hooks = {}): number | null {
+  let hash = 0;
   const hasReturned = attempt(() => {
     const args = copyArguments(trial);
     vary?.(args);
     const { result = null, sent } = call(trial, args);
-    results.push(canonical([args.states, sent, result]));
+    inspect?.({ states: args.states, messages: sent.map(([, message]) => message) });
+    hash = hashOfJson([hash, args.states, sent, result]);
   });
-  return hasReturned ? results.join() : null;
+  return hasReturned ? hash : null;
 }
 
-const copyArguments = ({ states, input = [] }: Trial): Arguments =>
-  copyJson({ states: [...states], messages: [input].flat() });
+const copyArguments = ({ states, input = [] }: Trial): Arguments => ({
+  states: copyJson(states as Any[]),
+  messages: copyJson(Array.isArray(input) ? input : [input]),
+});
 
 function call({ input, run }: Trial, { states, messages }: Arguments) {
   const sent: [to: unknown, message: AnyMessage][] = [];
