@@ -11,6 +11,16 @@ export class IntArray {
     return this.length++;
   }
 
+  /** Appends two values, and returns the index of the first. */
+  pushPair(first: number, second: number): number {
+    const index = this.length;
+    if (index + 2 > this.data.length) this.grow(index + 2);
+    this.data[index] = first;
+    this.data[index + 1] = second;
+    this.length = index + 2;
+    return index;
+  }
+
   pushAll(values: Int32Array): void {
     if (this.length + values.length > this.data.length) this.grow(this.length + values.length);
     this.data.set(values, this.length);

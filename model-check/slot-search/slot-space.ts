@@ -125,13 +125,9 @@ export class SlotSpace {
       // The verdict names the crashes that an empty `choose` rules out, which only the general search records.
       if (result === Result.sent || (isCrash && result === Result.hadNoOption)) throw new UnsuitedToSlots();
       if (!isCrash && !tries.hasWrites(leaf)) continue;
-      const start = steps.push(handler);
-      steps.push(0);
+      const start = steps.pushPair(handler, 0);
       tries.appendChanges(leaf, vector, steps);
-      if (isCrash) {
-        steps.push(crashField);
-        steps.push(vector[crashField]! + 1);
-      }
+      if (isCrash) steps.pushPair(crashField, vector[crashField]! + 1);
       steps.data[start + 1] = steps.length;
       const isIdle = steps.length === start + 2;
       if (isIdle || (kind === 'action' && isRepeated(steps, first, start, seen))) steps.length = start;

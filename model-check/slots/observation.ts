@@ -83,8 +83,7 @@ export class Observation {
   }
 
   write(field: number, value: number): void {
-    this.writes.push(field);
-    this.writes.push(value);
+    this.writes.pushPair(field, value);
   }
 }
 
@@ -268,10 +267,12 @@ class SlotHandle extends Handle {
     }
     this.opened = 'whole';
     run.log.push(this.field);
-    access.hasSeenOrder ||= hasKeys(value);
-    const needsCopy =
-      typeof value === 'object' && value !== null && (!access.isReadOnly || access.isReversed);
-    return needsCopy ? this.lend(value, access.isReversed) : value;
+    if (typeof value !== 'object' || value === null) return value;
+    const hasRecords = hasKeys(value);
+    access.hasSeenOrder ||= hasRecords;
+    if (access.isReadOnly && !access.isReversed) return value;
+    // Copying a list of scalars is faster than finding out whether an earlier copy is intact.
+    return hasRecords ? this.lend(value, access.isReversed) : copyJson(value);
   }
 
   private lend(value: object, isReversed: boolean): unknown {
@@ -319,7 +320,12 @@ class LazyList {
   private oldLength = 0;
   private shiftCount = 0;
   private pushed: unknown[] = [];
-  private elements: { readonly index: number; readonly draft: Draft<unknown> }[] = [];
+  /** The elements that the run has asked for. A scalar needs no draft. */
+  private elements: {
+    readonly index: number;
+    readonly value: unknown;
+    readonly draft: Draft<unknown> | undefined;
+  }[] = [];
 
   constructor(slot: Slot, run: Observation) {
     this.slot = slot;
@@ -377,21 +383,23 @@ class LazyList {
     const index = position + this.shiftCount;
     if (index >= this.oldLength) return this.pushed[index - this.oldLength];
     const known = this.elements.find((element) => element.index === index);
-    if (known) return known.draft.value;
+    if (known) return known.value;
     const { access } = this.run;
     if (this.elements.length === MAX_ASKED_ELEMENTS || !access) return this.run.abort(this.slot);
-    const draft = new Draft(this.ask(index), access.isReversed);
-    access.hasSeenOrder ||= hasKeys(draft.original);
-    this.elements.push({ index, draft });
-    return draft.value;
+    const original = this.ask(index);
+    access.hasSeenOrder ||= hasKeys(original);
+    const draft = typeof original === 'object' ? new Draft(original, access.isReversed) : undefined;
+    const value = draft ? draft.value : original;
+    this.elements.push({ index, value, draft });
+    return value;
   }
 
   collect(): void {
     const { run, slot, shiftCount, pushed } = this;
     for (const { index, draft } of this.elements)
-      if (index >= shiftCount && draft.validateWrites()) run.abort(slot);
+      if (index >= shiftCount && draft?.validateWrites()) run.abort(slot);
     if (shiftCount === 0 && pushed.length === 0) return;
-    assertSurvivesCopy(pushed);
+    for (const item of pushed) if (typeof item === 'object' && item !== null) assertSurvivesCopy(item);
     run.write(slot.field, ~run.lists.findChange(slot, shiftCount, pushed));
   }
 }

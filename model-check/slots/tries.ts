@@ -157,9 +157,7 @@ export class Tries {
       const field = data[word]!;
       const write = data[word + 1]!;
       const id = write >= 0 ? write : this.observation.lists.apply(~write, vector[field]!);
-      if (id === vector[field]) continue;
-      changes.push(field);
-      changes.push(id);
+      if (id !== vector[field]) changes.pushPair(field, id);
     }
   }
 
