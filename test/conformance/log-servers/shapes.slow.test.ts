@@ -106,7 +106,7 @@ test.each(
 
 test('the manual has the size of the table', () => {
   const guide = readFileSync(join(root, 'docs/verified.md'), 'utf8');
-  expect(guide).toContain(`${CELLS.length} harmful mistakes in ${SHAPES.length} shapes`);
+  expect(guide).toContain(`${CELLS.length} harmful bugs in ${SHAPES.length} differently built`);
 });
 
 describe.each(budget({ ci: [], night: [1, 2, 3, 4, 5] }))(
