@@ -27,6 +27,7 @@ const RUNS_AROUND_A_FIX = 200;
 
 const NOT_DETERMINISTIC =
   'the same seed gives different runs; expected the servers to take time and random numbers only from their hosts, and to share no variable';
+const NO_REAL_WAITS = 'if a server awaits a real timer or real I/O, use its host instead';
 
 /** A check listens to the whole process's unhandled rejections, so checks take turns. */
 let latestCheck: Promise<unknown> = Promise.resolve();
@@ -61,7 +62,8 @@ async function pilot(
     stall = violation?.message ?? stall;
     canChangeMembers ||= cluster.machines.values().some(({ server }) => server?.changeMembers !== undefined);
   }
-  if (longest.length === 0) return { canChangeMembers, stall: `a new cluster does not serve: ${stall}` };
+  if (longest.length === 0)
+    return { canChangeMembers, stall: `a new cluster does not serve: ${stall}; ${NO_REAL_WAITS}` };
   const median = longest.sort((a, b) => a - b)[longest.length >> 1]!;
   return { failoverMs: subject.failoverMs ?? Number(median.toPrecision(2)), canChangeMembers };
 }
