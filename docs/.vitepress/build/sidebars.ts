@@ -66,11 +66,16 @@ const check: Section = {
     'examples/protocols/since-2001/README.md',
   ],
   'Check logs and histories': inDocs('traces', 'histories'),
-  'Test and automate': inDocs('vectors', 'in-your-ci', 'long-runs', 'spark'),
+  'Test and automate': inDocs('vectors', 'compare-versions', 'in-your-ci', 'long-runs', 'spark'),
 };
 
 const store: Section = {
-  Store: ['store/docs/node.md', 'store/docs/upgrades.md', 'store/docs/your-own-server.md'],
+  Store: [
+    'store/docs/node.md',
+    'store/docs/locks.md',
+    'store/docs/upgrades.md',
+    'store/docs/your-own-server.md',
+  ],
 };
 
 const reference: Section = {

@@ -1,6 +1,6 @@
 /**
  * Finds the wrong responses in a counterexample of external Raft servers. A response is wrong if it violates
- * one of the rules of Figure 2 of the Raft paper, as rules.ts states them. See docs/is-my-code-paxos.md.
+ * one of the rules of Figure 2 of the Raft paper, as rules.ts states them. See docs/report-reference.md.
  */
 
 import type { Counterexample, CounterexampleStep, Report } from '../../../model-check/index.ts';

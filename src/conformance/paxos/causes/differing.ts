@@ -1,6 +1,6 @@
 /**
  * Replays a Paxos counterexample on two versions of each actor, and lists the responses that differ. These
- * are the suspects among which wrong-responses.ts finds the wrong responses. See docs/is-my-code-paxos.md.
+ * are the suspects among which wrong-responses.ts finds the wrong responses. See docs/report-reference.md.
  *
  * In this folder, "our" actor runs Synod's correct role, and "their" actor is the version under test: a
  * mutant or an external program. Their states are opaque, and cannot be compared with ours directly. Instead,

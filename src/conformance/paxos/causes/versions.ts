@@ -1,7 +1,7 @@
 /**
  * Adds the wrong responses to the report of a Paxos check. They are found by comparing two versions of the
  * roles: Synod's correct roles ("ours"), and a mutant or an external program ("theirs"). See
- * docs/is-my-code-paxos.md.
+ * docs/compare-versions.md.
  */
 import type { Report } from '../../../../model-check/internal.ts';
 import { PaxosConfiguration, paxos } from '../../../../spec/index.ts';

@@ -1,6 +1,6 @@
 /**
  * Emulates the Lua scripts that lock libraries send with EVAL. The store does not run Lua. It recognizes each
- * of these scripts by its text, and executes the equivalent store command. store/docs/node.md lists the libraries.
+ * of these scripts by its text, and executes the equivalent store command. store/docs/locks.md lists the libraries.
  *
  * Of the store commands, `put` sets a key with a lease, `lease` replaces a key's lease, and `remove` deletes
  * a key. `lasts` is a duration in milliseconds, and `leased: true` requires that the key already has a lease.
