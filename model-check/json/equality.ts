@@ -8,7 +8,7 @@ import { areSameCollections, isCollection, isMap, isUnordered } from './collecti
 type JsonObject = Readonly<Record<string, unknown>>;
 
 /**
- * Returns a 32-bit hash that is the same for equal values. The small constants 1 to 7 are arbitrary seeds
+ * Returns a 32-bit hash that is the same for equal values. The small constants 1 to 10 are arbitrary seeds
  * that tell the types of values apart.
  *
  * @throws TypeError if the value is not JSON
@@ -18,8 +18,9 @@ export function hashOfJson(value: unknown): number {
   if (typeof value === 'number' && (value | 0) === value) return mixHash(1, value);
   if (typeof value === 'boolean') return value ? 2 : 3;
   if (value === null) return 4;
+  if (typeof value === 'object') return cachedHashOf(value, hashOfObject);
   // Other numbers are hashed by their text. `canonical` throws for anything that is not JSON.
-  return typeof value === 'object' ? cachedHashOf(value, hashOfObject) : hashOfText(canonical(value));
+  return mixHash(8, hashOfText(canonical(value)));
 }
 
 function hashOfObject(value: object): number {
@@ -32,7 +33,7 @@ function hashOfObject(value: object): number {
     if (!isUnordered(value)) return hashOfText(canonical(value));
     for (const [key, part] of value.entries())
       hash = (hash + mixHash(hashOfJson(key), isMap(value) ? hashOfJson(part) : 0)) | 0;
-    return hash;
+    return mixHash(isMap(value) ? 9 : 10, hash);
   }
   for (const key in value) {
     const part = (value as JsonObject)[key];

@@ -5,6 +5,7 @@
  */
 import { IntArray } from '../containers/int-array.ts';
 import { copyJson, Draft } from '../json/draft.ts';
+import { isSameJson } from '../json/equality.ts';
 import { assertSurvivesCopy } from '../json/plain-data.ts';
 import { LENGTH, type ListFunctions } from './list-functions.ts';
 import { createProxy } from './proxies.ts';
@@ -296,7 +297,10 @@ class SlotHandle extends Handle {
     if (opened === 'whole' && draft !== undefined && draft.original === old && value === draft.value) {
       this.isDraftClean = !draft.validateWrites();
       if (this.isDraftClean) return;
-    } else if (typeof value === 'object' && value !== null) assertSurvivesCopy(value);
+    } else if (typeof value === 'object' && value !== null) {
+      assertSurvivesCopy(value);
+      if (opened === 'whole' && isSameJson(value, old)) return;
+    }
     const id = slot.values.id(value, old);
     // An assignment of the old value without a read may change the slot in other states.
     if (id !== oldId || opened !== 'whole') run.write(this.field, id);

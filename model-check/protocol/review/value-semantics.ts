@@ -102,9 +102,20 @@ function findUseOfConstants(trial: Trial, constants: ReadonlyMap<string, readonl
       .filter(({ path, key, value }) => isSameJson(partAt(trial.states, path)?.[key], value)),
   );
   if (present.length === 0) return [];
+  const backups = new Map(present.map(({ value }) => [value as Any, copyFlat(value)]));
+  // The objects are the user's, so a write in a branch that only their identity opens must be undone.
+  const undoWrites = () => {
+    for (const [constant, backup] of backups) {
+      if (isSameJson(constant, backup)) continue;
+      if (Array.isArray(constant)) constant.length = 0;
+      for (const key of Object.keys(constant)) delete constant[key];
+      Object.assign(constant, backup);
+    }
+  };
   const hashWith = (replace: (constant: object) => object) =>
     hashResults(trial, {
       vary: ({ states }) => {
+        undoWrites();
         for (const { path, key, value } of present) addField(partAt(states, path), key, replace(value));
       },
     });
@@ -116,15 +127,8 @@ function findUseOfConstants(trial: Trial, constants: ReadonlyMap<string, readonl
   const withCopies = hashWith(placeCopy);
   // A write to a constant would show in all its places, so the constants that the function changes stay copies.
   const changed = new Set(placed.filter((pair) => !isSameJson(...pair)).map(([constant]) => constant));
-  const backups = new Map(present.map(({ value }) => [value as Any, copyFlat(value)]));
   const withConstants = hashWith((constant) => (changed.has(constant) ? copyFlat(constant) : constant));
-  // The objects are the user's, so a write in a branch that only their identity opens must be undone.
-  for (const [constant, backup] of backups) {
-    if (isSameJson(constant, backup)) continue;
-    if (Array.isArray(constant)) constant.length = 0;
-    for (const key of Object.keys(constant)) delete constant[key];
-    Object.assign(constant, backup);
-  }
+  undoWrites();
   return withConstants === null || withConstants === withCopies ? [] : [warnOfIdentity(trial)];
 }
 

@@ -103,6 +103,33 @@ describe('a comparison of objects by identity', () => {
     expect(await warningsOf(alone({ state, steps: { vote } }))).toHaveLength(1);
   });
 
+  test.each([
+    [[], new Set()],
+    [new Set(), new Map()],
+    [0.5, '0.5'],
+  ])('gets a warning if it decides between %o and %o', async (same, other) => {
+    const nobody = { name: '' };
+    const vote: Handler = (self) => {
+      if (self.result === null) self.result = self.votedFor === nobody ? same : other;
+    };
+    const state = { votedFor: nobody, result: null };
+    expect(await warningsOf(alone({ state, steps: { vote } }))).toHaveLength(1);
+  });
+
+  test('gets a warning although an earlier alternative has changed the constant', async () => {
+    const empty: number[] = [];
+    const add: Handler = (self) => {
+      if (self.isDone) return;
+      const value = choose([1, 2]);
+      if (self.log.length > 0) throw new Error('the log must be empty');
+      self.isDone = true;
+      if (self.log === empty) self.log.push(value);
+    };
+    const state = { log: empty, isDone: false };
+    expect(await warningsOf(alone({ state, steps: { add } }))).toHaveLength(1);
+    expect(empty).toEqual([]);
+  });
+
   test('is not suspected if two parts start from one constant', async () => {
     const account = { balance: 1 };
     const transfer: Handler = ({ from, to }) => {
