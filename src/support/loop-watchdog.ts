@@ -3,6 +3,7 @@
  * time limit nor Ctrl-C could end the check. A second thread looks into the main thread through the inspector.
  */
 import { AsyncLocalStorage } from 'node:async_hooks';
+import { subscribe } from 'node:diagnostics_channel';
 import { isAbsolute, relative } from 'node:path';
 import { setInterval } from 'node:timers';
 import { isMainThread, Worker } from 'node:worker_threads';
@@ -10,6 +11,7 @@ import {
   countSystemCalls,
   forgetCurrentReuse,
   forgetRunningHandler,
+  TIMED_CALLS,
   yieldToEventLoop,
 } from '../../model-check/internal.ts';
 import { isOfLibrary, isOfOwnLibrary, isOwn, listFrames, nameFunction } from './frames.ts';
@@ -105,6 +107,8 @@ class Watchdog {
   constructor() {
     this.thread.unref();
     process.on(SAMPLE_EVENT, this.sample);
+    subscribe(`tracing:${TIMED_CALLS}:start`, () => this.pause());
+    subscribe(`tracing:${TIMED_CALLS}:end`, () => this.resume());
     setInterval(() => {
       this.stalledMs = 0;
       Atomics.compareExchange(this.cell, 0, State.silent, State.responsive);
@@ -114,7 +118,7 @@ class Watchdog {
   async watch<T>(limit: LoopLimit, check: () => Promise<T>): Promise<T> {
     const { promise, resolve, reject } = Promise.withResolvers<T>();
     this.checkCount += 1;
-    Atomics.compareExchange(this.cell, 0, State.idle, State.responsive);
+    this.resume();
     // A termination ends the whole stack and drops the pending promise jobs, so the check starts in a task of its own.
     runningCheck.run({ ...limit, reject }, () => yieldToEventLoop().then(check).then(resolve, reject));
     try {
@@ -123,6 +127,21 @@ class Watchdog {
       this.checkCount -= 1;
       if (this.checkCount === 0) this.setState(State.idle);
     }
+  }
+
+  /** A timeout of `node:vm` that expires during a sample would end the sample instead of the loop. */
+  private pause(): void {
+    const { cell } = this;
+    for (let state = Atomics.load(cell, 0); state !== State.idle; state = Atomics.load(cell, 0)) {
+      // A sample that is already on its way runs during the wait.
+      if (state === State.sampling || state === State.overdue)
+        Atomics.wait(cell, 0, state, SAMPLE_INTERVAL_MS);
+      else Atomics.compareExchange(cell, 0, state, State.idle);
+    }
+  }
+
+  private resume(): void {
+    if (this.checkCount > 0) Atomics.compareExchange(this.cell, 0, State.idle, State.responsive);
   }
 
   private setState(state: number): void {

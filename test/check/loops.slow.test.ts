@@ -1,6 +1,8 @@
 /** A call that never returns ends a check in the caller's process, and leaves that process fit for the next check. */
+import { spawnSync } from 'node:child_process';
 import { expect, test } from 'vitest';
 import { assertHolds, assertRoles, assertService, check, protocol } from '../../src/index.ts';
+import { root } from '../cli/run.ts';
 
 function createLog(stuckAt: number) {
   const { actor, always, system } = protocol<never>();
@@ -64,4 +66,19 @@ test('assertService ends a loop after an await, and lets the next service have i
   };
   await expect(assertService(service)).rejects.toThrow('spin has not returned after 10 s');
   await expect(assertService({} as never)).rejects.toThrow('start');
+});
+
+test('a timeout of the review ends its loop although the watchdog takes samples', () => {
+  // Short timeouts make it likely that one of them expires during a sample.
+  const source = `
+    import vm from 'node:vm';
+    import { findFirstOrLoop } from './model-check/protocol/review/loops.ts';
+    import { withLoopWatchdog } from './src/support/loop-watchdog.ts';
+    const { runInContext } = vm;
+    vm.runInContext = (code, context) => runInContext(code, context, { timeout: 2 });
+    await withLoopWatchdog({}, async () => {
+      for (let count = 0; count < 1500; count++) findFirstOrLoop(0, 1, () => { for (;;); });
+    });`;
+  const options = { cwd: root, timeout: 300_000, killSignal: 'SIGKILL' } as const;
+  expect(spawnSync(process.execPath, ['--input-type=module', '--eval', source], options).status).toBe(0);
 });

@@ -5,6 +5,9 @@ import { forgetRunningHandler } from '../parts/choices.ts';
 /** A call that takes this long counts as a loop. */
 const LOOP_TIMEOUT_MS = 250;
 
+/** The tracing channel that announces each call with a timeout, so that the watchdogs of all copies of Synod can pause. */
+export const TIMED_CALLS = 'synod:timed-call';
+
 /**
  * Returns the first index from `start` for which `test` returns true or does not return, and otherwise `end`. A timeout
  * needs a thread, so the calls share one, and the call that it interrupts gets a new one. A browser has no timeout.
@@ -33,7 +36,9 @@ function returnsInTime(task: () => void): boolean {
   context ??= vm.createContext();
   context['task'] = task;
   try {
-    vm.runInContext('task()', context, { timeout: LOOP_TIMEOUT_MS });
+    getNodeModule('node:diagnostics_channel')!
+      .tracingChannel(TIMED_CALLS)
+      .traceSync(() => vm.runInContext('task()', context!, { timeout: LOOP_TIMEOUT_MS }));
     return true;
   } catch (error) {
     if (Object(error).code !== 'ERR_SCRIPT_EXECUTION_TIMEOUT') throw error;
