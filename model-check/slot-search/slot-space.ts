@@ -105,7 +105,7 @@ export class SlotSpace {
       const first = steps.length;
       this.tries.follow(trie, vector);
       this.appendSteps(handler, vector, steps);
-      if (testsOrder && trie.hasSeenOrder && !this.hasStepsOfTwin(handler, vector, first))
+      if (testsOrder && this.mayDifferFromTwin(trie) && !this.hasStepsOfTwin(handler, vector, first))
         throw this.blameOrder(trie, vector);
     }
   }
@@ -165,7 +165,7 @@ export class SlotSpace {
 
   /**
    * Returns whether the result of a test is 1. The twin may read other slots than the test does, so the two are
-   * compared in every state, and not only where the test makes a new run.
+   * compared in every state, unless they have made the same runs.
    *
    * @param needsTwin whether to run the twin even if the test cannot notice the order of keys
    * @throws OrderDependence, or the test's exception
@@ -173,7 +173,7 @@ export class SlotSpace {
   passes(test: Trie, vector: Int32Array, needsTwin = false): boolean {
     const { tries, twinSteps } = this;
     const result = tries.evaluate(test, vector);
-    if (!test.hasSeenOrder && !needsTwin) return result === 1;
+    if (!needsTwin && !this.mayDifferFromTwin(test)) return result === 1;
     try {
       if (tries.evaluate(this.twinOf(test), vector) !== result) throw new Error('the twin disagrees');
     } catch (error) {
@@ -212,7 +212,11 @@ export class SlotSpace {
   }
 
   private twinOf(trie: Trie): Trie {
-    return this.twins.getOrInsertComputed(trie, () => this.tries.add(trie.routine, /* isReversed */ true));
+    return this.twins.getOrInsertComputed(trie, () => this.tries.addTwin(trie));
+  }
+
+  private mayDifferFromTwin(trie: Trie): boolean {
+    return trie.orderedRuns !== 0 && trie.orderedRuns !== this.twins.get(trie)?.orderedRuns;
   }
 
   /** Returns a trie whose result is 1 in the states that violate a clause, and otherwise 0. */

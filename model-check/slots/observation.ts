@@ -11,7 +11,7 @@ import { LENGTH, type ListFunctions } from './list-functions.ts';
 import { createProxy } from './proxies.ts';
 import { type Branch, listFields, type Part, ShapeChange, Slot } from './slots.ts';
 
-/** Says how a function gets its arguments. Its runs update the last three fields. */
+/** Says how a function gets its arguments. Its runs update the last two fields. */
 export interface Access {
   /** Whether the function must not write, and so can get frozen values. */
   readonly isReadOnly: boolean;
@@ -20,8 +20,6 @@ export interface Access {
   /** The slots whose lists it gets as a whole. */
   readonly wholeLists: Set<Slot>;
   proxies: 'all' | 'branches' | 'none';
-  /** Whether some run could have noticed the order of keys. */
-  hasSeenOrder: boolean;
 }
 
 /** In the log of a run, a field stands for itself, and a question for this number less its own number. */
@@ -29,7 +27,8 @@ export const FIRST_QUESTION = -3;
 
 const ABORT = new Error('the run cannot be observed, and is made again');
 
-const mix = (hash: number, word: number): number => (Math.imul(hash ^ (hash >>> 15), 0x9e3779b1) + word) | 0;
+export const mix = (hash: number, word: number): number =>
+  (Math.imul(hash ^ (hash >>> 15), 0x9e3779b1) + word) | 0;
 
 /** The state of the current run, which all handles share. */
 export class Observation {
@@ -42,6 +41,8 @@ export class Observation {
   /** Pairs of a field and the id of its new value, or the complement of the number of a change. */
   readonly writes = new IntArray();
   isAborted = false;
+  /** Whether the run could have noticed the order of keys. */
+  hasSeenOrder = false;
   /** A hash of the reads that are not in the log, which are those of branches and of absent fields. */
   private otherReads = 0;
 
@@ -56,6 +57,7 @@ export class Observation {
     this.log.length = 0;
     this.writes.length = 0;
     this.isAborted = false;
+    this.hasSeenOrder = false;
     this.otherReads = 1;
   }
 
@@ -201,7 +203,7 @@ class BranchHandle extends Handle {
       },
       has: (_, key) => children.has(key) || isInherited(key),
       ownKeys: () => {
-        if (run.access && !isList) run.access.hasSeenOrder = true;
+        if (!isList) run.hasSeenOrder = true;
         return run.access?.isReversed ? reversedKeys : sortedKeys;
       },
       getOwnPropertyDescriptor: (_, key) => {
@@ -270,7 +272,7 @@ class SlotHandle extends Handle {
     run.log.push(this.field);
     if (typeof value !== 'object' || value === null) return value;
     const hasRecords = hasKeys(value);
-    access.hasSeenOrder ||= hasRecords;
+    run.hasSeenOrder ||= hasRecords;
     if (access.isReadOnly && !access.isReversed) return value;
     // Copying a list of scalars is faster than finding out whether an earlier copy is intact.
     return hasRecords ? this.lend(value, access.isReversed) : copyJson(value);
@@ -391,7 +393,7 @@ class LazyList {
     const { access } = this.run;
     if (this.elements.length === MAX_ASKED_ELEMENTS || !access) return this.run.abort(this.slot);
     const original = this.ask(index);
-    access.hasSeenOrder ||= hasKeys(original);
+    this.run.hasSeenOrder ||= hasKeys(original);
     const draft = typeof original === 'object' ? new Draft(original, access.isReversed) : undefined;
     const value = draft ? draft.value : original;
     this.elements.push({ index, value, draft });

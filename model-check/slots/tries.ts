@@ -11,7 +11,7 @@ import { noteSystemCall } from '../gateway/call-count.ts';
 import { copyJson } from '../json/draft.ts';
 import type { Reuse } from '../purity/reuse.ts';
 import { ListFunctions } from './list-functions.ts';
-import { type Access, createHandle, FIRST_QUESTION, type Handle, Observation } from './observation.ts';
+import { type Access, createHandle, FIRST_QUESTION, type Handle, mix, Observation } from './observation.ts';
 import { type Branch, listFields, ShapeChange, type Slots } from './slots.ts';
 
 /** What a run needs from the trie besides its arguments. */
@@ -41,6 +41,11 @@ export interface Trie extends Access {
   /** The node whose only branch leads to the root, and the `generation` to which it belongs. */
   start: number;
   generation: number;
+  /**
+   * The sum of the hashes of the runs that could have noticed the order of keys. If a trie and its twin have the same
+   * sum, they have made the same runs, and so agree in every state that needs no further run.
+   */
+  orderedRuns: number;
 }
 
 /**
@@ -76,6 +81,8 @@ export class Tries {
   private readonly indexes: number[] = [];
   /** The number of options of each call of `choose` in the latest run that `indexes` does not cover. */
   private optionCounts: number[] = [];
+  /** A hash of all calls of `choose` in the latest run. */
+  private choicesHash = 1;
   private runningTrie: Trie | undefined;
   /** The kinds of the nodes that lead to the run that is being added. */
   private readonly path = new IntArray();
@@ -89,17 +96,15 @@ export class Tries {
     return this.code.data.byteLength + this.farBranches.bytes;
   }
 
-  /** @param isReversed whether the routine gets its keys in reverse order, which must make no difference */
-  add(routine: Routine, isReversed = false): Trie {
+  add(routine: Routine): Trie {
     const { isReadOnly } = routine;
-    const access = {
-      isReadOnly,
-      isReversed,
-      wholeLists: new Set(),
-      proxies: 'all',
-      hasSeenOrder: false,
-    } satisfies Access;
-    return { ...access, routine, start: 0, generation: 0 };
+    const access = { isReadOnly, isReversed: false, wholeLists: new Set(), proxies: 'all' } satisfies Access;
+    return { ...access, routine, start: 0, generation: 0, orderedRuns: 0 };
+  }
+
+  /** Returns a trie whose routine gets its keys in reverse order, which must make no difference. */
+  addTwin({ routine, wholeLists }: Trie): Trie {
+    return { ...this.add(routine), isReversed: true, wholeLists };
   }
 
   /** Merges a branch of the slots, and forgets all that depends on the old shape. */
@@ -128,6 +133,7 @@ export class Tries {
       trie.generation = this.generation;
       trie.start = this.addNode(CHOICE, /* branchCount */ 1);
       trie.proxies = 'all';
+      trie.orderedRuns = 0;
     }
     this.vector = vector;
     this.leaves.length = 0;
@@ -204,7 +210,8 @@ export class Tries {
   private learn(trie: Trie, parent: number, parentKey: number): number {
     const result = this.observe(trie);
     if (!trie.isReversed) this.onRun?.(trie, this.observation.hashCourse(), this.vector);
-    const { log, writes } = this.observation;
+    const { log, writes, hasSeenOrder } = this.observation;
+    if (hasSeenOrder) trie.orderedRuns = (trie.orderedRuns + this.hashRun(result)) | 0;
     // No other state has the same values in all slots, so such a run would never be looked up again.
     if (trie.isReadOnly && writes.length === 0 && this.hasReadAllSlots(log))
       return this.addLeaf(result, writes);
@@ -222,6 +229,19 @@ export class Tries {
     }
     const leaf = this.link(node, key, this.addLeaf(result, writes));
     return first || leaf;
+  }
+
+  /** Returns a hash of all that the latest run has read, chosen, written and returned. */
+  private hashRun(result: number): number {
+    const { log, writes } = this.observation;
+    let hash = mix(this.choicesHash, result);
+    for (let index = 0; index < log.length; index++) {
+      const kind = log.data[index]!;
+      if (kind !== CHOICE) hash = mix(mix(hash, kind), this.keyOf(kind));
+    }
+    hash = mix(hash, CHOICE);
+    for (let index = 0; index < writes.length; index++) hash = mix(hash, writes.data[index]!);
+    return mix(mix(hash, 0), 0);
   }
 
   private hasReadAllSlots(log: IntArray): boolean {
@@ -325,6 +345,7 @@ export class Tries {
     noteSystemCall();
     this.runningTrie = trie;
     this.optionCounts = [];
+    this.choicesHash = 1;
     observation.start(this.vector, trie);
     const states = new Array<unknown>(actors.length);
     for (let index = 0; index < actors.length; index++)
@@ -339,6 +360,7 @@ export class Tries {
   readonly context: RunContext = {
     indexes: this.indexes,
     noteChoice: (call, optionCount) => {
+      this.choicesHash = mix(mix(this.choicesHash, optionCount), this.indexes[call] ?? 0);
       if (call < this.indexes.length) return;
       this.observation.log.push(CHOICE);
       this.optionCounts.push(optionCount);
@@ -362,7 +384,7 @@ export class Tries {
   /** Returns an actor's state without any proxy, and counts all its slots as read. */
   private readAll(actor: number, trie: Trie): unknown {
     const { isReadOnly, isReversed } = trie;
-    trie.hasSeenOrder = true;
+    this.observation.hasSeenOrder = true;
     for (const field of listFields(this.slots.roots[actor < 0 ? ~actor : actor]!))
       this.observation.log.push(this.offsetOf(actor) + field);
     return isReadOnly && !isReversed ? this.decode(actor) : copyJson(this.decode(actor), isReversed);
