@@ -197,6 +197,17 @@ test('a dependence on the order of keys is noticed in the few states in which it
   );
 });
 
+test('a handler that reads a record is compared with its twin only while they make new runs', async () => {
+  const follow = vi.spyOn(Tries.prototype, 'follow');
+  const design = counters((row: Any, self: Any) => {
+    if (Object.keys(self).length === 2) countToTwo(row);
+  });
+  expect(await check(design)).toMatchObject({ verdict: 'holds', distinctStates: 3 ** 7 });
+  const twinCalls = follow.mock.calls.filter(([trie]) => trie.isReversed && !trie.isReadOnly);
+  expect(twinCalls.length).toBeGreaterThan(0);
+  expect(twinCalls.length).toBeLessThan(50);
+});
+
 test('a shape that changes late starts the search again, and keeps the violation that was found', async () => {
   const addField = (row: Any, self: Any) => {
     countToTwo(row);
@@ -239,6 +250,18 @@ test('with checkpoints, the slots finish a short search, and a search that stops
   await checkTuned(design, undefined, { ...options, maxStates: 20 });
   const resumed = await checkTuned(design, undefined, { resume: savedRun(save.mock.results[0]!.value) });
   expect(resumed).toMatchObject({ verdict: 'holds', distinctStates: 3 ** 5 });
+});
+
+test('a search that decides against the kernel goes on with the state that it was expanding', async () => {
+  // Each state has one predecessor, so a wrong successor changes the count.
+  const grow = (self: Any) => {
+    if (self.path < 32) self.path = 2 * self.path + choose([0, 1]);
+  };
+  const tree = alone({ state: { path: 1 }, steps: { grow } });
+  for (const handOverStates of range(20)) {
+    const report = await checkTuned(tree, { handOverStates }, { paths: true });
+    expect([report.distinctStates, usesSlots(report)], `${handOverStates}`).toEqual([63, true]);
+  }
 });
 
 test('many small actors are handed over to the kernel, but one large record is not', async () => {
