@@ -7,9 +7,9 @@ import { startRaft } from './raft-service.ts';
 const onMultiPaxos = { start: startMultiPaxos, model, inputs };
 const onRaft = { start: startRaft, model, inputs };
 
-test('the first service works', () => assertService(onMultiPaxos), 600_000);
+test('the counter works on Multi-Paxos', () => assertService(onMultiPaxos), 600_000);
 
-test('the second service works', () => assertService(onRaft), 600_000);
+test('the counter works on Raft', () => assertService(onRaft), 600_000);
 
 test(
   'my server is Multi-Paxos',

@@ -1,7 +1,7 @@
 /** The services of examples/typescript-servers, under `assertService` and under the lemmas. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { describe, expect, test } from 'vitest';
+import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { inputs, model } from '../../examples/typescript-servers/counter.ts';
 import { startMultiPaxos } from '../../examples/typescript-servers/multi-paxos-service.ts';
 import { startRaft } from '../../examples/typescript-servers/raft-service.ts';
@@ -12,6 +12,7 @@ import { matches } from '../docs/documents.ts';
 import { type Any, failureOf } from './services.ts';
 
 const guide = readFileSync(join(root, 'docs/your-own-service.md'), 'utf8');
+const [shownPass, shownFailure] = guide.matchAll(/```text\n(.*?)\n```/gs).map(([, text]) => text!);
 
 const createService = (start: Any, mistake?: string) => ({
   start: (host: Any) => start(host, mistake),
@@ -26,7 +27,10 @@ describe.each([
   test('passes', async () => {
     // The guide opens with the default check of the Raft server.
     const size = budget({ ci: system === 'raft' ? {} : { runs: 300 }, night: {} });
-    expect((await assertService({ ...createService(start), ...size, quiet: true })).verdict).toBe('sampled');
+    const log = vi.spyOn(console, 'log').mockImplementation(() => {});
+    onTestFinished(() => log.mockRestore());
+    expect((await assertService({ ...createService(start), ...size })).verdict).toBe('sampled');
+    if (system === 'raft') expect(log.mock.calls).toEqual([[shownPass]]);
   });
 
   test('works in a cluster of one', async () => {
@@ -45,9 +49,8 @@ describe.each([
 });
 
 test('the guide shows the real report of a stale read', async () => {
-  const shown = /```text\n(.*?)\n```/s.exec(guide)![1]!.split('\n');
   const { message } = await failureOf(createService(startRaft, 'reads-unconfirmed'));
-  expect(matches(shown, message.split('\n')), message).toBe(true);
+  expect(matches(shownFailure!.split('\n'), message.split('\n')), message).toBe(true);
 });
 
 test("the guide's smallest server passes, and fails without its sync or its sessions", async () => {

@@ -72,8 +72,10 @@ const check: Section = {
 const store: Section = {
   Store: [
     'store/docs/node.md',
+    'store/docs/deploy.md',
     'store/docs/locks.md',
     'store/docs/upgrades.md',
+    'store/docs/earlier-upgrades.md',
     'store/docs/your-own-server.md',
   ],
 };

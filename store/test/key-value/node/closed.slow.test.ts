@@ -70,7 +70,7 @@ test('only the addresses of this machine count as loopback', () => {
 
 test('neither secret in the configuration of the manual is valid, nor are those of earlier manuals', () => {
   const manual = JSON.parse(
-    /```json\n(.*?)```/s.exec(readFileSync(`${root}store/docs/node.md`, 'utf8'))![1]!,
+    /```json\n(.*?)```/s.exec(readFileSync(`${root}store/docs/deploy.md`, 'utf8'))![1]!,
   );
   const earlier = {
     key: 'the output of `openssl rand -hex 32`, the same on all three',
