@@ -10,7 +10,7 @@ const [wrapper, main] = guide.matchAll(/```ts\n(import .*?)```/gs).map(([, sourc
 async function check(source: string, ...options: string[]) {
   const folder = temporaryFolder();
   cpSync(join(root, 'examples/typescript-servers/raft.ts'), join(folder, 'raft.ts'));
-  const files = { 'raft-wrapper.ts': source, 'main.ts': main!, 'package.json': '{"type":"module"}' };
+  const files = { 'wrapper.ts': source, 'main.ts': main!, 'package.json': '{"type":"module"}' };
   for (const [name, text] of Object.entries(files)) writeFileSync(join(folder, name), text);
   const server = `node ${join(folder, 'main.ts')}`;
   return JSON.parse((await synod('check', 'raft', '--server', server, '--json', ...options)).stdout);
