@@ -19,7 +19,7 @@ export function findPathThroughSlots(search: SlotSearch<Any, Any, Any>, property
   const isMarked = (vector: Int32Array, depth: number) =>
     search.pack(vector, packed) && marked[depth]!.has(packed);
   const stepClaim = claims.onSteps.find(({ tracked }) => tracked === property);
-  const isAboutDeadlocks = claims.onDeadEnds.some(({ tracked }) => tracked === property);
+  const isAboutDeadlocks = claims.isAboutDeadlocks(property);
 
   const leadsToViolation = (vector: Int32Array, depth: number): boolean => {
     if (depth === property.depth && !isAboutDeadlocks) return claims.isViolatedIn(property, vector);

@@ -2,8 +2,10 @@
 import { afterEach, describe, expect, test, vi } from 'vitest';
 import { LivenessSearch } from '../../../model-check/eventually/eventually.ts';
 import { check, exploreByReference, protocol, type Report } from '../../../model-check/index.ts';
+import { Reuse } from '../../../model-check/purity/reuse.ts';
 import { canonicalText } from '../../../model-check/reference/state.ts';
 import { initialStatesUnvalidated, stepsFromUnvalidated } from '../../../model-check/reference/steps.ts';
+import { SlotSearch } from '../../../model-check/slot-search/slot-search.ts';
 import { Observation } from '../../../model-check/slots/observation.ts';
 import { Tries } from '../../../model-check/slots/tries.ts';
 import { budget } from '../../budget.ts';
@@ -17,6 +19,7 @@ import {
   always,
   checkAll,
   choose,
+  deadlockFree,
   eventually,
   expectReplay,
   lengthsOf,
@@ -116,12 +119,15 @@ describe.each([
   });
 
   test('has the counterexamples of the search without tries, and they replay', async () => {
+    const refute = vi.spyOn(Reuse.prototype, 'refute');
     let violations = 0;
     for (const { system } of samples.filter((_, index) => index % 2 === 0)) {
       const report = await checkTuned(system, { runsBeforeReuse: 0 }, { paths: true, alwaysKeptStates: 8 });
       const { counterexample, distinctStates, deadEnds, warnings } = await checkTuned(system, NO_TRIES);
       expect(report, system.name).toMatchObject({ distinctStates, deadEnds });
       expect([report.counterexample, report.warnings], system.name).toEqual([counterexample, warnings]);
+      // A fault of the slots would go unnoticed if the general search took over.
+      expect(refute, system.name).not.toHaveBeenCalled();
       if (!counterexample) continue;
       expectReplay(system, report);
       violations++;
@@ -262,6 +268,38 @@ test('a search that decides against the kernel goes on with the state that it wa
     const report = await checkTuned(tree, { handOverStates }, { paths: true });
     expect([report.distinctStates, usesSlots(report)], `${handOverStates}`).toEqual([63, true]);
   }
+});
+
+describe('a search by slots keeps its tries', () => {
+  test('if its levels are narrow', async () => {
+    const steps = {
+      right: (self: Any) => (self.x = Math.min(self.x + 1, 60)),
+      up: (self: Any) => (self.y = Math.min(self.y + 1, 60)),
+    };
+    const grid = alone({ state: { x: 0, y: 0 }, steps });
+    const report = await checkTuned(grid, { handOverStates: 3000 }, { paths: true });
+    expect([report.distinctStates, usesSlots(report)]).toEqual([61 ** 2, true]);
+  });
+
+  test('if it has freed states before it considers the kernel', async () => {
+    // States are freed between batches, whose sizes depend on the time.
+    const { run } = SlotSearch.prototype;
+    vi.spyOn(prototypeOf(SlotSearch), 'run').mockImplementation(function (this: Any, count: Any) {
+      return run.call(this, Math.min(count, 20));
+    });
+    const tuning = { handOverStates: 1000, queueChunkStates: 16 };
+    const report = await checkTuned(counters(countToTwo), tuning, { paths: true, alwaysKeptStates: 8 });
+    expect([report.distinctStates, usesSlots(report)]).toEqual([3 ** 7, true]);
+  });
+
+  test('if it has freed states before it finds a deadlock', async () => {
+    const fill = (self: Any) => self.digits.length < 4 && self.digits.push(choose([1, 2, 3]));
+    const writer = actor('writer', { state: { digits: [] }, steps: { fill } });
+    const properties = [deadlockFree('ends well', [writer], ({ digits }) => digits.join('') !== '3231')];
+    const options = { paths: true, alwaysKeptStates: 8 };
+    const report = await checkTuned(system('s', { actors: [writer], properties }), undefined, options);
+    expect([report.counterexample?.length, usesSlots(report)]).toEqual([4, true]);
+  });
 });
 
 test('many small actors are handed over to the kernel, but one large record is not', async () => {
