@@ -175,25 +175,20 @@ export function selectedPropertyNames({
  * Repeats the search up to the depth of the violation, this time keeping all levels for the counterexample.
  * The first search frees its expanded states once it is large, so only checks that find a violation pay for
  * storing the levels. Returns false if an interrupt, a limit or a full disk stops the repetition.
- *
- * @param expandedStates if these reach into the level of the violation, that part of the level is expanded too
  */
 export async function rebuildLevels<S, M extends Envelope, E>(
   search: BreadthFirstSearch<S, M, E>,
   { depth }: TrackedProperty,
   signal: AbortSignal | undefined,
   { limits, spill, reuse }: CheckContext,
-  expandedStates: number,
 ): Promise<boolean> {
   search.restart();
   // If an interrupt has already stopped the first search, still build the counterexample.
   const wasAlreadyAborted = signal?.aborted;
   const nextBatchSize = createAdaptiveBatchSize(MAX_BATCH_STATES);
   const pause = createThrottledYield();
-  while (search.depth <= depth && !search.done) {
-    const remaining = search.depth < depth ? Infinity : expandedStates - search.cursor;
-    if (remaining <= 0) break;
-    reuse.during(() => search.run(Math.min(remaining, nextBatchSize(), limits.nextSliceSize(search.size))));
+  while (search.depth < depth && !search.done) {
+    reuse.during(() => search.run(Math.min(nextBatchSize(), limits.nextSliceSize(search.size))));
     if (limits.reasonToStopCheck(search.bytes) ?? spill?.spillIfNeeded(search)) return false;
     await pause();
     if (signal?.aborted && !wasAlreadyAborted) return false;

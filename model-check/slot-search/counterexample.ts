@@ -4,7 +4,7 @@
  */
 import type { TrackedProperty } from '../properties/property-checker.ts';
 import type { Any } from '../protocol/parts/types.ts';
-import { withoutTries } from '../purity/reuse.ts';
+import { ReuseRefuted, withoutTries } from '../purity/reuse.ts';
 import { walkToViolation } from '../search/counterexample.ts';
 import type { Path } from '../search/path.ts';
 import { StateSet } from '../states/state-set.ts';
@@ -19,21 +19,30 @@ export function findPathThroughSlots(search: SlotSearch<Any, Any, Any>, property
   const isMarked = (vector: Int32Array, depth: number) =>
     search.pack(vector, packed) && marked[depth]!.has(packed);
   const stepClaim = claims.onSteps.find(({ tracked }) => tracked === property);
-  const isAboutDeadlocks = claims.isAboutDeadlocks(property);
+  const isAboutDeadlocks = claims.onDeadEnds.some(({ tracked }) => tracked === property);
 
+  const isDeadlock = (vector: Int32Array): boolean => {
+    try {
+      space.expand(vector);
+    } catch (error) {
+      if (error instanceof ReuseRefuted) throw error;
+      // The search may not have expanded this state. A step that changes the shape of the slots, or throws, is no dead end.
+      return false;
+    }
+    return claims.isViolatedIn(property, vector);
+  };
   const leadsToViolation = (vector: Int32Array, depth: number): boolean => {
     if (depth === property.depth && !isAboutDeadlocks) return claims.isViolatedIn(property, vector);
     if (claims.isBeyondConstraints(vector)) return false;
+    if (depth === property.depth) return isDeadlock(vector);
     space.expand(vector);
-    if (depth === property.depth) return claims.isViolatedIn(property, vector);
     if (depth + 1 === property.depth && stepClaim && claims.hasViolatingStep(stepClaim, vector)) return true;
     return space.hasSuccessor(vector, (next) => isMarked(next, depth + 1));
   };
   for (let depth = property.depth; depth >= 0; depth--) {
     const states = new StateSet(layout);
     marked[depth] = states;
-    // Expanding a further state could change the shape of the slots.
-    search.forEachState(depth, /* onlyExpanded */ depth < property.depth || isAboutDeadlocks, (vector) => {
+    search.forEachState(depth, /* onlyExpanded */ depth < property.depth, (vector) => {
       if (leadsToViolation(vector, depth) && search.pack(vector, packed)) states.add(packed);
     });
   }

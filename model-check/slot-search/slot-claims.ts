@@ -50,10 +50,6 @@ export class SlotClaims {
     return this.constraints.some((trie) => !this.space.passes(trie, vector));
   }
 
-  isAboutDeadlocks(property: TrackedProperty): boolean {
-    return this.onDeadEnds.some(({ tracked }) => tracked === property);
-  }
-
   /** Records the violations and the reached goals in a new state. */
   checkState(vector: Int32Array, depth: number): void {
     for (let index = 0; index < this.onStates.length; index++) {

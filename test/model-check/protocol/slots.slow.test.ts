@@ -292,6 +292,19 @@ describe('a search by slots keeps its tries', () => {
     expect([report.distinctStates, usesSlots(report)]).toEqual([3 ** 7, true]);
   });
 
+  test('if a shape changes in the level of a deadlock', async () => {
+    const refute = vi.spyOn(Reuse.prototype, 'refute');
+    const advance = (self: Any) => {
+      if (self.phase === 0) self.phase = choose([1, 2]);
+      else if (self.phase === 2) Object.assign(self, { phase: 3, job: null });
+    };
+    const worker = actor('worker', { state: { phase: 0, job: { id: 1 } }, steps: { advance } });
+    const properties = [deadlockFree('ends well', [worker], ({ phase }) => phase === 3)];
+    const { counterexample } = await check(system('s', { actors: [worker], properties }));
+    expect(counterexample?.length).toBe(1);
+    expect(refute).not.toHaveBeenCalled();
+  });
+
   test('if it has freed states before it finds a deadlock', async () => {
     const fill = (self: Any) => self.digits.length < 4 && self.digits.push(choose([1, 2, 3]));
     const writer = actor('writer', { state: { digits: [] }, steps: { fill } });
