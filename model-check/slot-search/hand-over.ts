@@ -20,18 +20,17 @@ export function wouldTablesPay(
     fields: members[0]!.actors.flatMap((actor) => listFields(slots.roots[actor]!)),
     hashes: new Set<number>(),
   }));
-  const { queue, layout, size, cursor } = search;
+  const { queue, size, cursor } = search;
   // A large search has freed its expanded states, but then has many that wait.
   const first = queue.hasAllStates ? 0 : cursor;
-  const [record, vector] = [new Int32Array(queue.recordWords), new Int32Array(layout.fields)];
   let spareEntries = (size - first) / MIN_STATES_PER_ENTRY;
-  for (let index = first; index < size && spareEntries >= 0; index++) {
-    layout.unpack(queue.read(index, record), 0, vector);
+  search.forEachStateBetween(first, size, (vector) => {
+    if (spareEntries < 0) return;
     for (const { handlerCount, fields, hashes } of groups) {
       let hash = 0;
       for (const field of fields) hash = Math.imul((hash ^ (hash >>> 15)) + vector[field]!, 0x9e3779b1);
       if (hashes.size < hashes.add(hash >> 2).size) spareEntries -= handlerCount;
     }
-  }
+  });
   return spareEntries >= 0;
 }

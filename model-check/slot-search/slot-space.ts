@@ -7,6 +7,7 @@ import { isSameJson } from '../json/equality.ts';
 import { freezeLike } from '../json/sharing.ts';
 import type { Any } from '../protocol/parts/types.ts';
 import { type Reuse, ReuseRefuted } from '../purity/reuse.ts';
+import { mix } from '../slots/observation.ts';
 import { assertValueAroundProxies } from '../slots/proxies.ts';
 import { ShapeChange, Slots } from '../slots/slots.ts';
 import { swapChanges, type Trie, Tries } from '../slots/tries.ts';
@@ -282,8 +283,7 @@ function hashSteps({ data, length }: IntArray, first: number): number {
   let sum = 0;
   for (let step = first; step < length; step = data[step + 1]!) {
     let hash = 1;
-    for (let word = step + 2; word < data[step + 1]!; word++)
-      hash = Math.imul(hash ^ (hash >>> 15), 0x9e3779b1) + data[word]!;
+    for (let word = step + 2; word < data[step + 1]!; word++) hash = mix(hash, data[word]!);
     hash = Math.imul(hash ^ (hash >>> 15), 0x85ebca6b);
     sum = (sum + (hash ^ (hash >>> 13))) | 0;
   }
