@@ -3,6 +3,7 @@ import type {
   Counterexample,
   Envelope,
   FailedEnding,
+  StepEvent,
   WalkEnding,
   Warning,
   WarningPolicy,
@@ -82,13 +83,13 @@ export const warnOfStall = ({ facts, recovery }: Counterexample): Warning => ({
   text: `${facts}. Either the server has a bug, or ${recovery?.doubt}`,
 });
 
-/** A leader may drop a read, as while it renews a lease, but not the second attempt too. */
-const READ_ATTEMPTS = 2;
 /** The wait for an answer ends after this many rounds in which some server has sent something. */
 const MAX_ROUNDS_WITH_SENDS = 30;
 /** A timer may be one tick of a clock, and an answer may need several heartbeats. */
 const MAX_ROUNDS = 600;
 const SHOWN_ROUNDS = 2;
+/** A server may give each timer a new name, so the number of timers that are tried as a read's deadline needs a limit. */
+const MAX_HELD_TIMERS = 12;
 
 /**
  * Gives a read to the leader of a group that has recovered, and describes the stall if no answer comes. The group then
@@ -105,57 +106,80 @@ export async function findUnansweredRead<S, M extends Envelope, E extends AnySer
   start: number,
 ): Promise<FailedEnding | undefined> {
   const leaders = listLeaders().filter((server) => group.listEvents(server, 'read').length > 0);
-  let firstStall: FailedEnding | undefined;
+  if (leaders.length === 0) return undefined;
   const listTimers = () => leaders.flatMap((leader) => group.listEvents(leader, 'timer').map(nameOf));
-  // A timer may be the read's own deadline, so each timer of a leader is held back in one further attempt.
-  let attempts = READ_ATTEMPTS;
-  for (let attempt = 0; attempt < attempts && leaders.length > 0; attempt++) {
-    const earlierTimers = listTimers();
+
+  /** @param isHeld gets the name of a leader's timer, and its place among those that have come due in this attempt */
+  async function attemptRead(isHeld: (name: string, place: number) => boolean = () => false) {
     const ids = leaders.map((leader): string => Object(group.listEvents(leader, 'read')[0]).id);
-    const isSettled = () =>
-      run.isOver ||
-      ids.some((id) => run.isAnswered(id)) ||
-      leaders.some((leader) => !listLeaders().includes(leader));
+    const isDone = () => run.isOver || ids.some((id) => run.isAnswered(id));
+    const isDeposed = () => leaders.some((leader) => !listLeaders().includes(leader));
+    const [due, senders] = [new Map<string, number>(), new Set<string>()];
+    const heldTimers = new Map<string, () => Promise<unknown>>();
     for (const leader of leaders) await group.act(leader, 'read');
-    // The timers that the read has started come first, because a leader may step down without one of the others.
-    const timers = new Set([
-      ...listTimers().filter((name) => !earlierTimers.includes(name)),
-      ...listTimers(),
-    ]);
-    if (attempt === 0) attempts += timers.size;
-    const heldTimer = [...timers][attempt - READ_ATTEMPTS];
-    const roundStarts = await takeIdleRounds(run, group, isSettled, heldTimer);
-    if (heldTimer !== undefined && !run.isOver && isSettled() && !ids.some((id) => run.isAnswered(id)))
-      return withDoubt(firstStall!, "one of the leader's timers ends every read before its answer");
-    if (isSettled()) return undefined;
-    const reads = leaders.map(
-      (leader, index) => `the leader ${leader} does not answer the read ${ids[index]}`,
+    const roundStarts = await takeIdleRounds(
+      run,
+      group,
+      () => isDone() || isDeposed(),
+      async (server, timer) => {
+        const name = nameOf(timer);
+        const fire = () => group.take(server, timer);
+        if (!leaders.includes(server)) return await fire();
+        if (isHeld(name, due.getOrInsert(name, due.size))) return heldTimers.set(`${server} ${name}`, fire);
+        const sendCount = run.sends.length;
+        await fire();
+        return run.sends.length > sendCount && senders.add(name);
+      },
     );
-    firstStall ??= {
-      length: (roundStarts[SHOWN_ROUNDS] ?? run.length + 1) - 1,
-      recovery: { connected: [...group.members], start, repeatsFrom: roundStarts[0]! },
-      facts: `${group.members.toSorted().join(', ')} stay connected and decide a new command, but ${formatList(reads)} in ${formatCount(roundStarts.length, 'round')} without another request`,
-    };
+    // The next attempt must begin like this one.
+    for (const fire of heldTimers.values()) if (!isDone() && !isDeposed()) await fire();
+    return { ids, roundStarts, due, senders, isDone: isDone(), isDeposed: isDeposed() };
   }
-  return firstStall;
+
+  const earlierTimers = listTimers();
+  const first = await attemptRead();
+  if (first.isDone || first.isDeposed) return undefined;
+  const { ids, roundStarts } = first;
+  const reads = leaders.map((leader, index) => `the leader ${leader} does not answer the read ${ids[index]}`);
+  const stall: FailedEnding = {
+    length: (roundStarts[SHOWN_ROUNDS] ?? run.length + 1) - 1,
+    recovery: { connected: [...group.members], start, repeatsFrom: roundStarts[0]! },
+    facts: `${group.members.toSorted().join(', ')} stay connected and decide a new command, but ${formatList(reads)} in ${formatCount(roundStarts.length, 'round')} without another request`,
+  };
+  // A leader may drop a read, as while it renews a lease, but not the second attempt too.
+  const { due, senders, isDone, isDeposed } = await attemptRead();
+  if (isDone || isDeposed) return undefined;
+
+  // A timer may be the read's own deadline, so each timer is held back in one further attempt. Heartbeats come last,
+  // because a leader may step down without them.
+  const isHeartbeat = (name: string) => earlierTimers.includes(name) && senders.has(name);
+  const candidates = [...due].slice(0, MAX_HELD_TIMERS).sort(([a], [b]) => +isHeartbeat(a) - +isHeartbeat(b));
+  for (const [heldName, heldPlace] of candidates) {
+    const attempt = await attemptRead((name, place) =>
+      due.has(name) ? name === heldName : place === heldPlace,
+    );
+    if (attempt.isDone) return undefined;
+    if (attempt.isDeposed)
+      return withDoubt(stall, "one of the leader's timers ends every read before its answer");
+  }
+  return stall;
 }
 
 const nameOf = (timer: unknown): string => Object(timer).name;
 
-/** Fires all timers but `heldTimer`, and fails all pending calls, round after round. Returns the number of each round's first step. */
+/** Passes all timers to `onTimer`, and fails all pending calls, round after round. Returns the number of each round's first step. */
 async function takeIdleRounds<S, M extends Envelope, E extends AnyServerEvent>(
   run: LiveRun<S, M, E>,
   group: Group<S, M, E>,
   isDone: () => boolean,
-  heldTimer: string | undefined,
+  onTimer: (server: string, timer: StepEvent<M, E>) => Promise<unknown>,
 ): Promise<number[]> {
   const starts: number[] = [];
   for (let withSends = 0; withSends < MAX_ROUNDS_WITH_SENDS && starts.length < MAX_ROUNDS && !isDone();) {
     const sendCount = run.sends.length;
     starts.push(run.length + 1);
     for (const server of group.members)
-      for (const timer of group.listEvents(server, 'timer'))
-        if (nameOf(timer) !== heldTimer) await group.take(server, timer);
+      for (const timer of group.listEvents(server, 'timer')) await onTimer(server, timer);
     await group.actAll('fail');
     if (run.length < starts.at(-1)!) break;
     if (run.sends.length > sendCount) withSends += 1;

@@ -139,22 +139,51 @@ describe('a stall that the wrapper may cause', () => {
   });
 });
 
-test("a leader's deadline for a read does not count against it", async () => {
-  const readsWithHeartbeat = (): Respond => {
+/**
+ * Returns a correct Raft server whose reads wait for the timer `batch`, and then for two heartbeats, unless the timer
+ * `deadline` drops them. `listTimers` gets the names of the read's own timers, and those of the server.
+ */
+const readsWithDeadline =
+  (
+    listTimers: (own: string[], others: string[]) => string[],
+    { isChained = false, isNumbered = false } = {},
+  ) =>
+  (): Respond => {
     const respond = RAFT.createServer();
-    let waiting: object[] = [];
+    let read: { call: object; heartbeats: number } | undefined;
+    let own: string[] = [];
+    let count = 0;
     let latest: ReturnType<Respond>;
+    const toName = (kind: string) => (isNumbered ? `${kind} ${count}` : kind);
     return async (call) => {
       if (call.type === 'hello') return await respond(call);
       const { event } = call;
-      if (!event || event.name === 'deadline') waiting = [];
-      if (event?.type === 'read') waiting.push(call);
-      const startsRead = event?.name === 'heartbeat' && waiting.length > 0;
-      if (event?.type === 'read' || event?.name === 'deadline') latest = { ...latest, send: [], reads: [] };
-      else latest = structuredClone(await respond(startsRead ? waiting.shift() : call));
-      const timers = [...(waiting.length > 0 ? ['deadline'] : []), ...latest.state.timers];
-      return { ...latest, state: { ...latest.state, timers } };
+      const kind = event?.type === 'read' ? 'read' : event?.name?.split(' ')[0];
+      own = event ? own.filter((name) => name !== event.name) : [];
+      if (!event) count = 0;
+      if (!event || kind === 'deadline') read = undefined;
+      if (kind === 'read') {
+        [read, count] = [{ call, heartbeats: 0 }, count + 1];
+        own = [...new Set([...own, toName('batch'), ...(isChained ? [] : [toName('deadline')])])];
+      }
+      if (kind === 'batch' && isChained) own = [...new Set([...own, toName('deadline')])];
+      const isBatched = !own.includes(toName('batch'));
+      const startsRead = kind === 'heartbeat' && read && isBatched && ++read.heartbeats === 2;
+      if (['read', 'batch', 'deadline'].includes(kind)) latest = { ...latest, send: [], reads: [] };
+      else latest = structuredClone(await respond(startsRead ? read!.call : call));
+      return { ...latest, state: { ...latest.state, timers: listTimers(own, latest.state.timers) } };
     };
   };
-  expect((await assertRaftSample(readsWithHeartbeat, { walks: 20 })).accepted).toBe(true);
+
+describe.each([
+  ['before', (own: string[], others: string[]) => [...own, ...others]],
+  ['after', (own: string[], others: string[]) => [...others, ...own]],
+])("a read's deadline that is listed %s the heartbeat", (_, listTimers) => {
+  test.each([{}, { isChained: true }, { isNumbered: true }])(
+    'does not count against the leader, with %j',
+    async (options) => {
+      const report = await assertRaftSample(readsWithDeadline(listTimers, options), { walks: 10 });
+      expect(report.accepted).toBe(true);
+    },
+  );
 });
