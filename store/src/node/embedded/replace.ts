@@ -116,7 +116,10 @@ class Replacement {
     this.giveWayToOtherCall(canRemainingVotersDecide);
 
     const { voters } = change ?? runtime.members;
-    const unreachable = new Set(listMissingForMajority(voters, this.isReachable));
+    // A change that the present voters cannot decide would wait, and take effect when it may no longer be right.
+    const unreachable = new Set(
+      [voters, runtime.members.voters].flatMap((each) => listMissingForMajority(each, this.isReachable)),
+    );
     if (needs !== 'nothing' && !this.isReachable(id)) unreachable.add(id);
     const behind = new Set(isJoin ? [] : listMissingForMajority(voters, this.hasState));
     if (needs === 'state' && !this.hasState(id)) behind.add(id);

@@ -2,6 +2,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { freePorts } from '../../../../test/ports.ts';
+import { MachineRuntime } from '../../../src/node/embedded/runtime.ts';
 import { LevelStorage } from '../../../src/node/storage/level-storage.ts';
 import { SETTINGS, startEmbedded } from './clusters.ts';
 import { GATED_SETTINGS, startGate } from './gate.ts';
@@ -289,6 +290,25 @@ test('two calls that replace running nodes never leave a single voter', async ()
   onTestFinished(() => clearInterval(timer));
   expect(await Promise.all([cluster.replace(2, 4), cluster.replace(3, 5)])).toEqual(['done', 'done']);
   expect(Math.min(...voterCounts)).toBe(2);
+});
+
+test('a call does not remove one of two voters while that voter is down', async () => {
+  const cluster = await startEmbedded();
+  await cluster.stop(2);
+  await cluster.write();
+  await cluster.startBehind(4);
+  void cluster.replace(2, 4);
+  await expect.poll(cluster.voters).toBe('n1,n3');
+  await cluster.start(5);
+  const call = cluster.replace(3, 5);
+  await cluster.reaches(5);
+  await cluster.write();
+  // Whether a submitted change survives until n3 returns depends on who leads, so the test watches the submissions.
+  const reconfigure = vi.spyOn(MachineRuntime.prototype, 'reconfigure');
+  onTestFinished(() => reconfigure.mockRestore());
+  await cluster.node(3).stop();
+  await expectPending(call);
+  expect(reconfigure.mock.calls.filter(([{ voters }]) => voters.length === 1)).toEqual([]);
 });
 
 test('replace gives no vote to a new node that has applied the state, but has not stored it', async () => {
