@@ -1,12 +1,14 @@
 /** Nothing is open by default: clients on other machines, the secrets of the manual, the status, and clear text. */
+import { once } from 'node:events';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { connect, createServer, Server } from 'node:net';
 import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { root, synod } from '../../../../test/cli/run.ts';
 import { needsPosix } from '../../../../test/needs.ts';
 import { freePorts } from '../../../../test/ports.ts';
-import { readClientTls } from '../../../src/cli/survey.ts';
+import { fetchStatus, readClientTls } from '../../../src/cli/survey.ts';
 import { fetchWithPermit, toStatusSecret, toStoreSecret } from '../../../src/key-value/http/permit.ts';
 import { checkClearText, NodeConfig, readConfig } from '../../../src/key-value/node/config.ts';
 import { runNode } from '../../../src/key-value/server.ts';
@@ -85,9 +87,14 @@ test('neither secret in the configuration of the manual is valid, nor are those 
 });
 
 /** Returns an address that leads to another one, and a function that returns all bytes that have passed. */
-async function recordTraffic(target: string) {
+async function recordTraffic(target: string, tunnelDelayMs = 0) {
   let text = '';
-  const server = createServer((from) => {
+  const server = createServer(async (from) => {
+    await once(from, 'readable');
+    const start: Buffer | null = from.read();
+    if (!start) return;
+    from.unshift(start);
+    if (start.includes('CONNECT ')) await sleep(tunnelDelayMs);
     const to = connect(parseHostAndPort(target));
     for (const [a, b] of [
       [from, to],
@@ -190,6 +197,21 @@ test.each([true, false])(
     expect(read().includes('"cluster"')).toBe(!hasTls);
   },
 );
+
+test("status waits for a slow TLS link, and does not blame a node for the command's own certificate", async () => {
+  const { config, addresses, writeConfig } = await startStore({ tls: { peers: peersOf('node') } });
+  await askUntilAnswered(addresses.client, 'SET a 1');
+  pretendRemoteCallers();
+  const peers = { ...peersOf('node'), key: fixture('stranger.key') };
+  expect(await synod('status', '--config', writeConfig({ tls: { peers } }))).toMatchObject({
+    status: 2,
+    stderr: expect.stringContaining('stranger.key'),
+  });
+
+  // The two tunnels of a request together take longer than a request in clear text may.
+  const { http } = await recordTraffic(addresses.http!, /* tunnelDelayMs */ 1100);
+  expect(await fetchStatus(config, 'n1', http)).toMatchObject({ problem: null });
+});
 
 const local = { peer: '127.0.0.1:1', client: 'localhost:2', http: '[::1]:3' };
 const localConfig = { cluster: 'c', node: 'n1', data: 'd', key: 'k'.repeat(16), nodes: { n1: local } };
