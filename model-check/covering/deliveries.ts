@@ -1,5 +1,6 @@
 /** The messages of the default network as bit sets, and what receiving each message does in each local state. */
 
+import { lowestBit } from '../containers/bits.ts';
 import { IntArray } from '../containers/int-array.ts';
 import { canonical } from '../json/canonical.ts';
 import type { Envelope } from '../system/system.ts';
@@ -193,8 +194,6 @@ export class Deliveries<S, M extends Envelope, E> {
     return this.wordCount++;
   }
 }
-
-const lowestBit = (bits: number): number => 31 - Math.clz32(bits & -bits);
 
 function doubled(words: Int32Array): Int32Array<ArrayBuffer> {
   const longer = new Int32Array(2 * words.length);

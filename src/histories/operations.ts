@@ -33,14 +33,10 @@ export type CompletedLine = HistoryLine & { readonly command?: HistoryCommand };
 /**
  * Pairs each invocation with its reply. An operation without a reply has an unknown outcome.
  *
- * @param describeLine names a line, counted from 1, in error messages
  * @throws InputError if a client's invocations and replies do not alternate
  */
-export function pairOperations(
-  lines: readonly HistoryLine[],
-  describeLine?: (line: number) => string,
-): Operations {
-  const pairing = new OperationPairer(describeLine);
+export function pairOperations(lines: readonly HistoryLine[]): Operations {
+  const pairing = new OperationPairer();
   for (const [index, line] of lines.entries()) pairing.add(line, index + 1);
   return pairing.end();
 }
@@ -56,6 +52,7 @@ export class OperationPairer {
   /** The index in `operations` of each client's pending operation. */
   private readonly pendingIndexes = new Map<string, number>();
 
+  /** @param describeLine names a line, counted from 1, in error messages */
   constructor(describeLine = (line: number) => `line ${line}`) {
     this.describeLine = describeLine;
   }
