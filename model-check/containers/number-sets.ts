@@ -23,10 +23,6 @@ export class IntSetInterner {
   }
 
   private intern(members: readonly number[]): number {
-    const key = members.join();
-    const existingId = this.ids.get(key);
-    if (existingId !== undefined) return existingId;
-    this.ids.set(key, this.members.length);
-    return this.members.push(members) - 1;
+    return this.ids.getOrInsertComputed(members.join(), () => this.members.push(members) - 1);
   }
 }

@@ -166,11 +166,9 @@ function createPredicateTables(systemTables: AnySystemTables): Table[] {
   const { checker } = systemTables;
   const projectionsOf = ({ facts }: PredicateGroup) =>
     checker.projections.filter((candidate) => facts.some(({ projection }) => projection === candidate));
-  const groupsByProjections = new Map<string, PredicateGroup[]>();
-  for (const group of checker.groups) {
-    const key = String(projectionsOf(group).map((projection) => checker.projections.indexOf(projection)));
-    groupsByProjections.set(key, [...(groupsByProjections.get(key) ?? []), group]);
-  }
+  const groupsByProjections = Map.groupBy(checker.groups, (group) =>
+    String(projectionsOf(group).map((projection) => checker.projections.indexOf(projection))),
+  );
 
   // A group is settled once earlier levels have violated all its properties and reached all its goals.
   // `tracked.depth` is the depth at which that happened, or -1 if it has not.

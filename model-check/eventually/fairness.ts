@@ -140,16 +140,12 @@ export class Fairness<S, M extends Envelope, E> {
   }
 
   private conditionOf(key: string, isStrong: boolean): number {
-    const condition = this.conditionsByKey.get(key) ?? this.isStrong.push(isStrong) - 1;
-    this.conditionsByKey.set(key, condition);
-    return condition;
+    return this.conditionsByKey.getOrInsertComputed(key, () => this.isStrong.push(isStrong) - 1);
   }
 
   private routeOf(recipient: string, message: M): Route<M> {
-    const routes = this.routesByMessage.get(message) ?? new Map<string, Route<M>>();
-    if (routes.size === 0) this.routesByMessage.set(message, routes);
-    if (!routes.has(recipient)) routes.set(recipient, this.internRoute(recipient, message));
-    return routes.get(recipient)!;
+    const routes = this.routesByMessage.getOrInsertComputed(message, () => new Map());
+    return routes.getOrInsertComputed(recipient, () => this.internRoute(recipient, message));
   }
 
   private internRoute(recipient: string, message: M): Route<M> {

@@ -87,9 +87,7 @@ export class ValidatingGateway {
 
   /** Wraps a value only once, so that a fact which two properties share remains one fact. */
   wrapOnce<T>(original: unknown, wrap: () => T): T {
-    const wrapper = (this.wrappers.get(original) as T | undefined) ?? wrap();
-    this.wrappers.set(original, wrapper);
-    return wrapper;
+    return this.wrappers.getOrInsertComputed(original, wrap) as T;
   }
 
   /**

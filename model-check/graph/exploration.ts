@@ -97,9 +97,6 @@ export class Exploration<S, M extends Envelope, E> {
 
   /** Returns the id of a state, and adds the state if it is new. */
   private intern(state: GlobalState): number {
-    const key = state.join();
-    const id = this.stateIds.get(key) ?? this.states.push(state) - 1;
-    this.stateIds.set(key, id);
-    return id;
+    return this.stateIds.getOrInsertComputed(state.join(), () => this.states.push(state) - 1);
   }
 }

@@ -79,9 +79,7 @@ export class TableAllocator {
    * address. `updateCopies` fills the copy.
    */
   handleOfCopy(original: IntArray): number {
-    const copy = this.copies.get(original) ?? new GrowingArray(this, /* rowWords */ 1);
-    this.copies.set(original, copy);
-    return copy.handle;
+    return this.copies.getOrInsertComputed(original, () => new GrowingArray(this, /* rowWords */ 1)).handle;
   }
 
   /** Appends to each copy the elements that its original has gained. */

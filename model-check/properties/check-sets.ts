@@ -103,7 +103,7 @@ export class CheckSets {
     const viewsByField = new Map<number, IntArray[]>();
     for (const projection of projections)
       projection.fields.forEach((field, index) => {
-        viewsByField.set(field, [...(viewsByField.get(field) ?? []), projection.views[index]!.ids]);
+        viewsByField.getOrInsert(field, []).push(projection.views[index]!.ids);
       });
     this.idsByKey.set(key, this.count);
     return (

@@ -41,13 +41,12 @@ export class ResultSets {
 
   /** Returns the id of a set with one more result. */
   with(id: number, tracked: TrackedProperty, extraSteps: number): number {
-    const indexes = this.resultIndexes.get(tracked) ?? new Map<number, number>();
-    if (!indexes.has(extraSteps))
-      this.resultIndexes.set(
-        tracked,
-        indexes.set(extraSteps, this.results.push({ tracked, extraSteps }) - 1),
-      );
-    return this.sets.with(id, indexes.get(extraSteps) as number);
+    const indexes = this.resultIndexes.getOrInsertComputed(tracked, () => new Map());
+    const index = indexes.getOrInsertComputed(
+      extraSteps,
+      () => this.results.push({ tracked, extraSteps }) - 1,
+    );
+    return this.sets.with(id, index);
   }
 
   union(firstId: number, secondId: number): number {

@@ -196,11 +196,9 @@ export class ReceiveOnlyActor<S, M extends Envelope, E> {
 
   /** Returns the id of the event in which the actor receives a message. */
   private internReceiveEvent(message: M): number {
-    const cachedId = this.receiveEventIds.get(message);
-    if (cachedId !== undefined) return cachedId;
-    const id = this.events.id({ type: 'receive', message });
-    this.receiveEventIds.set(message, id);
-    return id;
+    return this.receiveEventIds.getOrInsertComputed(message, () =>
+      this.events.id({ type: 'receive', message }),
+    );
   }
 
   private cacheClosure(key: string, closure: Closure): Closure {

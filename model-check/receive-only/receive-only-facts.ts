@@ -206,12 +206,9 @@ export class ReceiveOnlyFacts<S, M extends Envelope, E> {
       );
     };
 
-    const fact = this.createClosureFact(`what can be seen of ${name}`, (closureOf) => {
-      const closure = closureOf(actorIndex);
-      const list = listByClosure.get(closure) ?? listReachableViews(closure);
-      listByClosure.set(closure, list);
-      return list;
-    });
+    const fact = this.createClosureFact(`what can be seen of ${name}`, (closureOf) =>
+      listByClosure.getOrInsertComputed(closureOf(actorIndex), listReachableViews),
+    );
     this.reachableViewsFacts.set(key, fact);
     return fact;
   }
@@ -232,9 +229,7 @@ export class ReceiveOnlyFacts<S, M extends Envelope, E> {
 
   /** Returns an id for a fact, by object identity. */
   private internFact(fact: Fact<S, M>): number {
-    const id = this.factIds.get(fact) ?? this.factIds.size;
-    this.factIds.set(fact, id);
-    return id;
+    return this.factIds.getOrInsert(fact, this.factIds.size);
   }
 }
 

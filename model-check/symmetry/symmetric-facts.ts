@@ -71,9 +71,7 @@ export function findAsymmetricFact(
     const imageFieldIndex = counterpart?.fields.indexOf(imageActor) ?? -1;
     // For each generator and field, a bijection records which view id has been renamed to which so far.
     // `tryRelate` adds a pair, and returns false if an earlier pair contradicts it.
-    const key = `${generator} ${fieldIndex}`;
-    const bijection = viewRenamings.get(key) ?? new Bijection();
-    viewRenamings.set(key, bijection);
+    const bijection = viewRenamings.getOrInsertComputed(`${generator} ${fieldIndex}`, () => new Bijection());
     const viewId = views[fieldIndex]?.ids.data[localId];
     const imageViewId = counterpart?.views[imageFieldIndex]?.ids.data[imageId];
     if (!bijection.tryRelate(viewId as number, imageViewId as number)) return name;

@@ -112,8 +112,7 @@ export class SentHistory<M> {
   }
 
   private selectFrom(kept: readonly M[], select: Selector<M>): readonly unknown[] {
-    const bySelector = this.selections.get(kept) ?? new Map<Selector<M>, readonly unknown[]>();
-    this.selections.set(kept, bySelector);
+    const bySelector = this.selections.getOrInsertComputed(kept, () => new Map());
     const cached = bySelector.get(select);
     if (cached) return cached;
     const selected = Object.freeze(selectDistinct(kept, select));

@@ -178,8 +178,7 @@ class Episodes<S, M extends Envelope, E> {
   }
 
   private weightOf(type: string): number {
-    const weight = this.weightByType.get(type) ?? (this.random.pick(EVENT_WEIGHTS) as number);
-    this.weightByType.set(type, weight);
+    const weight = this.weightByType.getOrInsertComputed(type, () => this.random.pick(EVENT_WEIGHTS)!);
     return this.initialTypes.has(type) ? weight : weight * this.style.gainedWeight;
   }
 

@@ -57,9 +57,7 @@ function measureWalk<S, M extends Envelope, E>(
 ): Map<string, number[]> {
   const sizesByField = new Map<string, number[]>();
   const createRecorder = (owner: string, step: number) => (field: string, size: number) => {
-    const key = JSON.stringify([owner, field]);
-    const sizes = sizesByField.get(key) ?? [];
-    sizesByField.set(key, sizes);
+    const sizes = sizesByField.getOrInsert(JSON.stringify([owner, field]), []);
     // All elements of a list share one field name, and the largest element counts.
     sizes[step] = Math.max(sizes[step] ?? 0, size);
   };

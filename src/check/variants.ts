@@ -143,9 +143,8 @@ export function formatVariantLines(results: readonly VariantResult[]): string[] 
       ...formatGrowth(result.report),
       ...result.report.covers.filter((line) => line.startsWith(PURITY_ASSUMED)).map((line) => `  ${line}`),
     ];
-    const key = JSON.stringify(lines);
-    const names = [...(assumptions.get(key)?.names ?? []), nameVariant(result)];
-    if (lines.length > 0) assumptions.set(key, { names, lines });
+    if (lines.length > 0)
+      assumptions.getOrInsert(JSON.stringify(lines), { names: [], lines }).names.push(nameVariant(result));
   }
   const expectedCount = results.filter((result) => judgeVariant(result) === 'expected').length;
   return [

@@ -60,7 +60,7 @@ export function groupAssumptions(report: AnyReport): AssumptionGroup[] {
   for (const { name, assumptions } of report.properties) {
     if (!assumptions?.length) continue;
     const key = JSON.stringify(assumptions);
-    groups.set(key, { names: [...(groups.get(key)?.names ?? []), `"${name}"`], assumptions });
+    groups.getOrInsert(key, { names: [], assumptions }).names.push(`"${name}"`);
   }
   return [...groups.values()].map(({ names, assumptions }) => ({
     heading: `${names.length === 1 ? 'The verdict on' : 'The verdicts on'} ${names.join(', ')} ${names.length === 1 ? 'assumes' : 'assume'}:`,

@@ -55,7 +55,7 @@ export function assignActors(
   const actorsByCommand = new Map<string, string[]>();
   for (const id of actorIds) {
     const command = commandByActor.get(id) ?? commandByActor.get(OTHER_ACTORS);
-    if (command !== undefined) actorsByCommand.set(command, [...(actorsByCommand.get(command) ?? []), id]);
+    if (command !== undefined) actorsByCommand.getOrInsert(command, []).push(id);
   }
   return actorsByCommand;
 }

@@ -223,7 +223,7 @@ function extendCandidates(model: SequentialModel<Any, Any>, { open, candidates }
       const output = model.apply(self, copyJson(input)) ?? null;
       assertValue(output);
       const next = { state: self, outputs: { ...outputs, [id]: copyJson(output) } };
-      if (!all.has(canonical(next))) all.set(canonical(next), next);
+      all.getOrInsert(canonical(next), next);
     }
   return [...all.values()];
 }

@@ -147,9 +147,7 @@ const translations = new WeakMap<object, ReturnType<typeof createTranslation>>()
 export function translateFairness(
   declared: FairnessOptions | readonly string[],
 ): ReturnType<typeof createTranslation> {
-  const translation = translations.get(declared) ?? createTranslation(toOptions(declared));
-  translations.set(declared, translation);
-  return translation;
+  return translations.getOrInsertComputed(declared, () => createTranslation(toOptions(declared)));
 }
 
 function createTranslation(options: FairnessOptions) {

@@ -53,9 +53,8 @@ export function describeExploration(
     for (const to of message.to) {
       const link = links.find((candidate) => candidate.from === message.from && candidate.to === to);
       const { gather } = actors.find(({ name }) => name === to)?.behaviour ?? {};
-      const routes = routesByNetwork.get(describeNetwork(link)) ?? [];
+      const routes = routesByNetwork.getOrInsert(describeNetwork(link), []);
       routes.push({ message, to, link, isGathered: getOwn(gather, message.type) !== undefined });
-      routesByNetwork.set(describeNetwork(link), routes);
     }
   const networks = [...routesByNetwork.values()]
     .map((routes) => {

@@ -27,9 +27,8 @@ export function noteActorsOf<User extends object>(user: User, actors: readonly o
   actorsByUser.set(user, used);
   for (const { behaviour } of used) {
     if (!behaviour) continue;
-    const partners = partnersByBehaviour.get(behaviour) ?? new WeakSet();
+    const partners = partnersByBehaviour.getOrInsert(behaviour, new WeakSet());
     for (const partner of used) if (partner.behaviour) partners.add(partner.behaviour);
-    partnersByBehaviour.set(behaviour, partners);
   }
   return user;
 }

@@ -43,8 +43,5 @@ export function isAsExpected({ send, may }: ExpectedMessages, sent: readonly Mes
   const expectedKeys = toKeySet(send);
   const optionalKeys = toKeySet(may);
   const sentKeys = toKeySet(sent);
-  return (
-    [...expectedKeys].every((key) => optionalKeys.has(key) || sentKeys.has(key)) &&
-    [...sentKeys].every((key) => optionalKeys.has(key) || expectedKeys.has(key))
-  );
+  return expectedKeys.symmetricDifference(sentKeys).isSubsetOf(optionalKeys);
 }

@@ -159,7 +159,7 @@ export function describeRefusalsAndUpgrades(results: readonly StatusResult[]): s
   const nodesByReason = new Map<string, NodeId[]>();
   for (const { id, refusals, warnings = [] } of statuses.filter((status) => !isOutdated(status)))
     for (const reason of [...refusals.map(describeRefusal), ...warnings])
-      nodesByReason.set(reason, [...(nodesByReason.get(reason) ?? []), id]);
+      nodesByReason.getOrInsert(reason, []).push(id);
   const lines = [...nodesByReason].map(([reason, ids]) => `on ${ids.join(', ')}, ${reason}`);
 
   const outdated = statuses.filter(isOutdated);
