@@ -93,7 +93,7 @@ export async function renderStill(page: string, tag: string): Promise<string> {
     ],
     '<FastPaxosQuorums />': () => [renderFastQuorums()],
     '<RuleEditor />': () => [
-      'The editor is on [the site](install.md#open-the-site). In a clone, [edit the acceptor and check it](../README.md#check-the-rules).',
+      'The editor is on [the site](install.md#open-the-site). In a clone, [edit the acceptor and check it](run-paxos.md#3-break-a-rule).',
     ],
     '<CheckAny />': () => [
       'The form is on the site, which [`synod explore`](install.md#open-the-site) opens. In a terminal, this command runs its first example:',

@@ -31,11 +31,11 @@ test('the example counts as many states as synod check paxos --learners 1', asyn
   });
 });
 
-const README_EDIT = /delete `(.*?)`/.exec(readFileSync(join(root, 'README.md'), 'utf8'))![1]!;
+const SUGGESTED_EDIT = /delete `(.*?)`/.exec(readFileSync(join(root, 'docs/run-paxos.md'), 'utf8'))![1]!;
 
 test.each([
   ['validity', 'spec/proposer.ts', '?? state.value;', "?? 'Cy';"],
-  ['agreement', 'spec/acceptor.ts', README_EDIT, ''],
+  ['agreement', 'spec/acceptor.ts', SUGGESTED_EDIT, ''],
   [
     'learned-is-chosen',
     'spec/learner.ts',
@@ -55,5 +55,5 @@ test.each([
   expect(steps).toHaveLength(counterexample!.length);
   expect(steps[0]).toBe('  p1 starts a ballot for Ann');
   // The README points to this step.
-  if (code === README_EDIT) expect(steps[8]).toBe('  a1 receives from p1: accept (1.p1, Ann)');
+  if (code === SUGGESTED_EDIT) expect(steps[8]).toBe('  a1 receives from p1: accept (1.p1, Ann)');
 });

@@ -39,7 +39,7 @@ const start: Section = {
 const SPECIFICATION_PAGES = lessons('specification', 'log-specification', 'full-log');
 
 const specification: Section = {
-  Specification: [...SPECIFICATION_PAGES, 'spec/README.md'],
+  Specification: [...SPECIFICATION_PAGES, 'docs/run-paxos.md', 'spec/README.md'],
 };
 
 const learn: Section = {

@@ -1,4 +1,4 @@
-/** The steps of the README that are not in a `console` block. */
+/** The steps of docs/run-paxos.md, and of the checker's README, that are not in a `console` block. */
 import { cpSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
@@ -8,7 +8,7 @@ import { mutants, mutated } from '../../spec/mutants/index.ts';
 import { root, synod, temporaryFolder } from '../cli/run.ts';
 import { lookAlike, runInShell } from './console.ts';
 
-const readme = readFileSync(join(root, 'README.md'), 'utf8');
+const page = readFileSync(join(root, 'docs/run-paxos.md'), 'utf8');
 const clone = lookAlike();
 
 test('the snippet of model-check/README.md prints what its comment says', async () => {
@@ -19,7 +19,7 @@ test('the snippet of model-check/README.md prints what its comment says', async 
   expect(await runInShell(command!, clone)).toEqual({ status: 0, lines: [printed] });
 });
 
-test('the check of Paxos catches each harmful mutant of the gallery that the README does not name', async () => {
+test('the check of Paxos catches each harmful mutant of the gallery that the page does not name', async () => {
   const { stdout } = await synod('check', 'paxos', '--max-states', '1', '--json');
   const { configuration } = JSON.parse(stdout);
   const harmful = mutants.filter(({ harmless }) => !harmless);
@@ -34,7 +34,7 @@ test('the check of Paxos catches each harmful mutant of the gallery that the REA
     });
     if (report.verdict !== 'violated') escaped.push(mutant.name);
   }
-  expect(escaped).toEqual(harmful.map(({ name }) => name).filter((name) => readme.includes(`\`${name}\``)));
+  expect(escaped).toEqual(harmful.map(({ name }) => name).filter((name) => page.includes(`\`${name}\``)));
 });
 
 test('the suggested edit of the rule violates agreement', async () => {
@@ -44,7 +44,7 @@ test('the suggested edit of the rule violates agreement', async () => {
   for (const name of ['model-check', 'node_modules', 'register.mjs'])
     symlinkSync(join(root, name), join(copy, name));
   const file = join(copy, 'spec/acceptor.ts');
-  writeFileSync(file, readFileSync(file, 'utf8').replace(/delete `(.*?)`/.exec(readme)![1]!, ''));
-  const { status, lines } = await runInShell(/\$ (.* check paxos)\n/.exec(readme)![1]!, copy);
+  writeFileSync(file, readFileSync(file, 'utf8').replace(/delete `(.*?)`/.exec(page)![1]!, ''));
+  const { status, lines } = await runInShell(/^(npm .* check paxos)$/m.exec(page)![1]!, copy);
   expect([status, lines.join('\n')]).toEqual([1, expect.stringContaining('violated: agreement')]);
 });
