@@ -2,7 +2,7 @@
  * A system in which a program in Python plays an actor. Run it:
  *   npm run -s synod -- check docs/examples/shop.ts
  *
- * The program speaks the protocol of docs/your-own-implementation.md, whose fields have these contents:
+ * The program speaks the protocol of docs/wrappers.md, whose fields have these contents:
  *
  *   self   {"role":"actor","id":"customer"}
  *   event  An internal step, which must be an object, or {"type":"receive","message":...}.

@@ -6,7 +6,7 @@ import { assertRoles } from '../../src/index.ts';
 import { budget } from '../budget.ts';
 import { root, temporaryFile } from '../cli/run.ts';
 
-const guide = readFileSync(join(root, 'docs/roles-in-typescript.md'), 'utf8');
+const guide = readFileSync(join(root, 'docs/your-own-implementation.md'), 'utf8');
 const [acceptor, proposer] = guide.matchAll(/```ts\n(import type .*?)```/gs).map(([, source]) => source!);
 
 test.each([

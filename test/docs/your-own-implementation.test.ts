@@ -8,25 +8,29 @@ import { root } from '../cli/run.ts';
 import { needsTool } from '../needs.ts';
 import { PYTHON } from '../programs.ts';
 
-/** The exchanges that a page shows: a call, then its answer, and so on. */
-function exchangesIn(name: string): string[][] {
-  const page = readFileSync(join(root, 'docs', name), 'utf8');
-  return [...page.matchAll(/```json\n([\s\S]*?)```/g)].map(([, text]) => (text as string).trim().split('\n'));
-}
-const exchanges = exchangesIn('port-protocol.md');
+const readPage = (name: string): string => readFileSync(join(root, 'docs', name), 'utf8');
+
+/** The exchanges that a text shows: a call, then its answer, and so on. */
+const exchangesIn = (text: string): string[][] =>
+  [...text.matchAll(/```json\n([\s\S]*?)```/g)].map(([, lines]) => lines!.trim().split('\n'));
+
+const wrapperExchanges = exchangesIn(readPage('wrappers.md'));
+const roleExchanges = exchangesIn(readPage('port-protocol.md'));
+const [raftReference] = readPage('server-reference.md').split('\n## Multi-Paxos servers\n');
 
 test.each([
-  ['port-protocol.md', [2, 6, 4, 8, 4]],
-  ['raft-reference.md', [4]],
-])('the JSON lines in %s alternate between valid calls and responses', (name, lengths) => {
-  const shown = exchangesIn(name);
+  ['wrappers', wrapperExchanges, [2, 4, 6]],
+  ['Paxos roles', roleExchanges, [8, 4]],
+  ['Raft servers', exchangesIn(raftReference!), [4]],
+])('the JSON lines for %s alternate between valid calls and responses', (_, shown, lengths) => {
   expect(shown.map(({ length }) => length)).toEqual(lengths);
   for (const line of shown.flat().filter((_, at) => at % 2 === 0)) Call.parse(JSON.parse(line));
   for (const line of shown.flat().filter((_, at) => at % 2 === 1)) ProgramResponse.parse(JSON.parse(line));
 });
 
 test('the Python acceptor gives the documented responses', needsTool(PYTHON), () => {
-  const lines = exchanges.slice(0, 2).flat();
+  const [hello, , stateless] = wrapperExchanges;
+  const lines = [...hello!, ...stateless!];
   const calls = lines.filter((_, at) => at % 2 === 0);
   const { stdout } = spawnSync(PYTHON, [join(root, 'examples/python/acceptor.py')], {
     input: `${calls.join('\n')}\n`,
@@ -40,7 +44,7 @@ test('the Python acceptor gives the documented responses', needsTool(PYTHON), ()
 });
 
 test('the built-in leader sends the messages that the page shows for a leader', () => {
-  const [{ self }, , ...lines] = (exchanges[3] as string[]).map((line) => JSON.parse(line));
+  const [{ self }, , ...lines] = roleExchanges[0]!.map((line) => JSON.parse(line));
   expect(self.role).toBe('leader');
   let state = leader.initial;
   for (let index = 0; index < lines.length; index += 2) {

@@ -27,6 +27,7 @@ const start: Section = {
       'install',
       'first-bug',
       'first-acceptor',
+      'first-raft-server',
       'reading-a-report',
       'warnings',
       'what-a-pass-misses',
@@ -48,18 +49,14 @@ const learn: Section = {
 };
 
 const check: Section = {
-  'Check your code': inDocs('is-my-code-paxos', 'your-own-service', 'whole-servers', 'check'),
-  'Check Paxos code': inDocs(
-    'your-own-implementation',
-    'roles-in-typescript',
-    'async-roles',
-    'roles-in-any-language',
-    'port-protocol',
-    'port-check',
+  'Check your code': inDocs('is-my-code-paxos', 'your-own-service', 'wrappers', 'check'),
+  'Check Paxos roles': inDocs('your-own-implementation', 'async-roles', 'port-protocol'),
+  'Check a Raft or Multi-Paxos server': inDocs(
+    'your-own-raft',
+    'mit-lab',
     'multi-paxos-server',
-    'multi-paxos-reference',
+    'server-reference',
   ),
-  'Check Raft code': inDocs('first-raft-server', 'your-own-raft', 'raft-reference', 'mit-lab'),
   'Check a design': [
     ...inDocs('your-own-system', 'liveness', 'low-level-systems'),
     'examples/protocols/README.md',

@@ -1,4 +1,4 @@
-/** Answers the calls of `synod check` on standard input. Synod's docs/port-protocol.md describes them. */
+/** Answers the calls of `synod check` on standard input. Synod's docs/wrappers.md describes them. */
 import { createInterface } from 'node:readline';
 import type { RoleEvent, RoleSelf } from 'synod';
 import { FakeDisk } from './fake-disk.ts';

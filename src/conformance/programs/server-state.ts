@@ -1,4 +1,4 @@
-/** The state that an external Raft server reports. See docs/raft-reference.md. */
+/** The state that an external Raft server reports. See docs/server-reference.md. */
 import { z } from 'zod';
 
 const Command = z.unknown().nonoptional({ error: 'expected any JSON value' });

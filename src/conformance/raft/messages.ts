@@ -1,7 +1,7 @@
 /**
  * The standard form of Raft's messages. External servers choose their own message format, but the checker can
  * interpret a message that has the fields of Figure 2 of the Raft paper under the names given here. Parsing
- * drops all other fields. See docs/raft-reference.md.
+ * drops all other fields. See docs/server-reference.md.
  */
 import { z } from 'zod';
 import type { Log } from '../../../spec/raft/log.ts';

@@ -1,4 +1,4 @@
-/** The types of a whole server that is a function. docs/multi-paxos-reference.md and docs/raft-reference.md explain the fields. */
+/** The types of a whole server that is a function. docs/server-reference.md explains the fields. */
 
 /** The name of a server, and the names of all servers, including that one. */
 export interface ServerSelf {
