@@ -49,7 +49,7 @@ const learn: Section = {
 };
 
 const check: Section = {
-  'Check your code': inDocs('is-my-code-paxos', 'your-own-service', 'wrappers', 'check'),
+  'Check your code': inDocs('choose-a-check', 'your-own-service', 'wrappers', 'check'),
   'Check Paxos roles': inDocs('your-own-implementation', 'async-roles', 'port-protocol'),
   'Check a Raft or Multi-Paxos server': inDocs(
     'your-own-raft',
@@ -58,7 +58,7 @@ const check: Section = {
     'server-reference',
   ),
   'Check a design': [
-    ...inDocs('your-own-system', 'liveness', 'low-level-systems'),
+    ...inDocs('your-own-design', 'liveness', 'design-reference', 'low-level-systems'),
     'examples/protocols/README.md',
     'examples/protocols/since-2001/README.md',
   ],

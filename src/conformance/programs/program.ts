@@ -36,7 +36,7 @@ export interface StateWithStepCounts {
 
 /**
  * Returns an actor that is played by a program in any language, for the `actors` list of a system (see
- * docs/your-own-system.md). The actor's state is the `state` in the program's responses. The actor can crash
+ * docs/design-reference.md). The actor's state is the `state` in the program's responses. The actor can crash
  * if the program supports `restart`.
  */
 export function program<S, M extends Envelope, E extends object>(

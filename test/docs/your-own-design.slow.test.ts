@@ -9,7 +9,7 @@ import { root } from '../cli/run.ts';
 const examples = join(root, 'docs/examples');
 
 test('the guide shows payments.mjs', () => {
-  const page = readFileSync(join(root, 'docs/your-own-system.md'), 'utf8');
+  const page = readFileSync(join(root, 'docs/your-own-design.md'), 'utf8');
   expect(page).toContain(`\`\`\`js\n${readFileSync(join(examples, 'payments.mjs'), 'utf8')}\`\`\``);
 });
 
