@@ -7,43 +7,33 @@
  */
 
 const ROUNDS = 10;
-const MULTIPLIERS = [0xd2511f53, 0xcd9e8d57] as const;
+const MULTIPLIER_0 = 0xd2511f53;
+const MULTIPLIER_1 = 0xcd9e8d57;
 /** The amounts that each round adds to the two words of the key (the paper's Weyl sequence). */
-const KEY_INCREMENTS = [0x9e3779b9, 0xbb67ae85] as const;
-
-/**
- * Returns the high 32 bits of the product of two unsigned 32-bit integers. The full product may exceed the
- * 53 bits of a double, so the factors are multiplied in 16-bit halves.
- */
-function multiplyHigh(a: number, b: number): number {
-  const aHigh = a >>> 16;
-  const aLow = a & 0xffff;
-  const bHigh = b >>> 16;
-  const bLow = b & 0xffff;
-  const firstCrossSum = aHigh * bLow + ((aLow * bLow) >>> 16);
-  const secondCrossSum = aLow * bHigh + (firstCrossSum & 0xffff);
-  return (aHigh * bHigh + (firstCrossSum >>> 16) + (secondCrossSum >>> 16)) >>> 0;
-}
+const KEY_INCREMENT_0 = 0x9e3779b9 | 0;
+const KEY_INCREMENT_1 = 0xbb67ae85 | 0;
 
 /** Replaces the four-word counter in `block` by its Philox hash under a two-word key. */
 export function philox(block: Uint32Array, key: readonly [number, number]): void {
-  let c0 = block[0]!;
-  let c1 = block[1]!;
-  let c2 = block[2]!;
-  let c3 = block[3]!;
-  let k0 = key[0];
-  let k1 = key[1];
+  // V8 keeps signed words in registers, but may allocate unsigned ones.
+  let c0 = block[0]! | 0;
+  let c1 = block[1]! | 0;
+  let c2 = block[2]! | 0;
+  let c3 = block[3]! | 0;
+  let k0 = key[0] | 0;
+  let k1 = key[1] | 0;
   for (let round = 0; round < ROUNDS; round++) {
-    const high0 = multiplyHigh(MULTIPLIERS[0], c0);
-    const high1 = multiplyHigh(MULTIPLIERS[1], c2);
-    const low0 = Math.imul(MULTIPLIERS[0], c0) >>> 0;
-    const low1 = Math.imul(MULTIPLIERS[1], c2) >>> 0;
-    c0 = (high1 ^ c1 ^ k0) >>> 0;
+    const low0 = Math.imul(MULTIPLIER_0, c0);
+    const low1 = Math.imul(MULTIPLIER_1, c2);
+    // A product exceeds the 53 bits of a double, but its error is far below 2^31, so rounding removes that error.
+    const high0 = (MULTIPLIER_0 * (c0 >>> 0) - (low0 >>> 0)) * 2 ** -32 + 0.5;
+    const high1 = (MULTIPLIER_1 * (c2 >>> 0) - (low1 >>> 0)) * 2 ** -32 + 0.5;
+    c0 = high1 ^ c1 ^ k0;
     c1 = low1;
-    c2 = (high0 ^ c3 ^ k1) >>> 0;
+    c2 = high0 ^ c3 ^ k1;
     c3 = low0;
-    k0 = (k0 + KEY_INCREMENTS[0]) >>> 0;
-    k1 = (k1 + KEY_INCREMENTS[1]) >>> 0;
+    k0 = (k0 + KEY_INCREMENT_0) | 0;
+    k1 = (k1 + KEY_INCREMENT_1) | 0;
   }
   block[0] = c0;
   block[1] = c1;
