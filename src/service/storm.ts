@@ -63,7 +63,8 @@ export class Storm {
     world.network.latency = world.toMs(plan.latency);
     world.network.loss = plan.loss;
     world.network.duplication = plan.duplication;
-    world.afterStep = (machine, event, sentCount) => this.react(machine, event, sentCount);
+    // V8 puts a function literal that is assigned to a field into the old generation, where it would keep the whole run alive.
+    world.afterStep = this.react.bind(this);
   }
 
   async run(): Promise<void> {
