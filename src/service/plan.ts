@@ -22,6 +22,7 @@ const FAULTS = [
   'members',
 ] as const;
 export type Fault = (typeof FAULTS)[number];
+export const MIN_FAULTS = 10;
 
 interface Style {
   /** The kinds of fault that every run has, and the probability of each other kind. */
@@ -150,7 +151,7 @@ export function drawPlan(
     spares: kinds.includes('members') ? Math.min(MAX_SERVERS - members, chance.nextIntBelow(4)) : 0,
     isHasty: isFast || isFlaky || chance.happens(0.25),
     kinds,
-    faults: kinds.length === 0 ? 0 : Math.floor(chance.spanning(10, 40)),
+    faults: kinds.length === 0 ? 0 : Math.floor(chance.spanning(MIN_FAULTS, 4 * MIN_FAULTS)),
     maxChanges: chance.oneOf([1, Infinity, Infinity]),
     resting: chance.oneOf(style.resting),
     patience: chance.oneOf(style.patience),

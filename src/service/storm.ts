@@ -4,7 +4,7 @@ import type { Cluster } from './cluster.ts';
 import { Faults } from './faults.ts';
 import { MAX_UNKNOWN_WRITES } from './judge.ts';
 import type { Machine } from './machine.ts';
-import type { Plan } from './plan.ts';
+import { MIN_FAULTS, type Plan } from './plan.ts';
 import { Observer, type Sign } from './signs.ts';
 import type { Event } from './steps.ts';
 import { World } from './world.ts';
@@ -25,6 +25,8 @@ const ODDS = { skipsSign: 0.5, hitsSignaller: 0.5, keepsWrites: 0.7 };
 const MAX_RESTARTS_AFTER_SIGNS = 4;
 /** A visit causes steps, which may lead to further visits, so their number between two faults needs a limit too. */
 const MAX_VISITS = 16;
+/** Late steps find fewer bugs than a new run does, so a storm with this many steps ends once it has had `MIN_FAULTS`. */
+const LONG_STORM_STEPS = 2000;
 
 export class Storm {
   private readonly plan: Plan;
@@ -70,9 +72,11 @@ export class Storm {
   async run(): Promise<void> {
     const { world, plan } = this;
     const { chance, cluster } = world;
+    const lastStep = cluster.steps.length + LONG_STORM_STEPS;
     for (const machine of cluster.machines.values()) world.start(machine);
     for (const worker of this.workers) this.work(worker);
     for (let count = 0; count < plan.faults && !this.isOver; count++) {
+      if (count >= MIN_FAULTS && cluster.steps.length > lastStep) break;
       if (chance.happens(plan.patience)) await this.wait(4, Math.floor(chance.spanning(1, 12)));
       if (chance.happens(plan.resting)) await this.wait(chance.spanning(0.01, 2));
       const target = chance.happens(plan.aiming) ? await this.takeAim() : undefined;
