@@ -8,12 +8,14 @@ import type { Cluster, Operation } from './cluster.ts';
 import { explain, MAX_UNKNOWN_WRITES } from './judge.ts';
 import type { Subject } from './options.ts';
 import type { Failure, Outcome } from './run.ts';
+import { findEventKind } from './signs.ts';
 import { Setup, Step } from './steps.ts';
 import type { ServiceProperty } from './types.ts';
 
 const MAX_LINE_LENGTH = 240;
 const MAX_SHOWN_STEPS = 1000;
 const SHOWN_STEPS_OF_STALL = 15;
+const SHOWN_KINDS_OF_STALL = 15;
 
 /** The part of a report that `assertFixed` reads. */
 export const SavedRun = z.object({
@@ -127,14 +129,34 @@ export function formatFailure({ cluster, judgement }: Outcome, failure: Failure,
     lines.push(
       `${String(index + 1).padStart(5)}${time}  ${step.server} ${describeEvent(cluster, step, numbers)}`,
     );
-    for (const effect of cluster.effects?.get(step) ?? []) lines.push(`${' '.repeat(19)}${effect}`);
+    lines.push(...describeEffects(cluster, step));
   }
-  if (calm && end < steps.length)
-    lines.push(
-      `  (${formatCount(steps.length - end, 'further step')}, in which the service does not recover)`,
-    );
+  if (calm && end < steps.length) lines.push(...summarizeStall(cluster, steps.slice(end), numbers));
   return toText([...lines, '', advice]);
 }
+
+/** A stall repeats a few kinds of step, and the last step of each kind shows the state in which the servers are stuck. */
+function summarizeStall(
+  cluster: Cluster,
+  steps: readonly Step[],
+  numbers: ReadonlyMap<number, number>,
+): string[] {
+  const kinds = Map.groupBy(steps, ({ server, event }) => `${server} ${findEventKind(event)}`);
+  const commonest = [...kinds.values()].sort((a, b) => b.length - a.length).slice(0, SHOWN_KINDS_OF_STALL);
+  const examples = commonest.map((kind) => ({ step: kind.at(-1)!, count: kind.length }));
+  return [
+    `  The service does not recover in ${formatCount(steps.length, 'further step')}. The most frequent kinds of step, each with its last example, are:`,
+    ...examples
+      .sort((a, b) => a.step.id - b.step.id)
+      .flatMap(({ step, count }) => [
+        `${formatCount(count, 'time').padStart(14)}  ${step.server} ${describeEvent(cluster, step, numbers)}`,
+        ...describeEffects(cluster, step),
+      ]),
+  ];
+}
+
+const describeEffects = ({ effects }: Cluster, step: Step): string[] =>
+  (effects?.get(step) ?? []).map((effect) => `${' '.repeat(19)}${effect}`);
 
 function describeEvent(cluster: Cluster, { event }: Step, numbers: ReadonlyMap<number, number>): string {
   switch (event.type) {

@@ -25,6 +25,11 @@ export function findKind(text: string): number {
   return hash;
 }
 
+export function findEventKind(event: Event): number {
+  const text = event.type === 'receive' ? event.message : event.type === 'timer' ? event.name : undefined;
+  return findKind(text ?? event.type);
+}
+
 export class Observer {
   private readonly counts = new Map<number, number>();
   private readonly servers = new Map<string, unknown>();
@@ -34,10 +39,8 @@ export class Observer {
   observe({ id, file, server }: Machine, event: Event, sentCount: number): Sign[] {
     const { hasWritten, hasSyncedRewrite } = file;
     file.hasWritten = file.hasSyncedRewrite = false;
-    const trigger =
-      event.type === 'receive' ? event.message : event.type === 'timer' ? event.name : undefined;
     const effects = 8 * +hasWritten + 4 * +hasSyncedRewrite + Math.min(sentCount, 2);
-    const kind = 16 * findKind(trigger ?? event.type) + effects;
+    const kind = 16 * findEventKind(event) + effects;
     const count = (this.counts.get(kind) ?? 0) + 1;
     this.counts.set(kind, count);
     this.stepCount += 1;

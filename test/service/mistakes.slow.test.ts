@@ -106,6 +106,13 @@ test.each([
   expect((await findViolation(createRegister(mistake)))?.property).toBe(property);
 });
 
+test('the report of a stall shows the steps that keep repeating', async () => {
+  const { message } = await failureOf({ ...createRegister('needs-everybody'), servers: [3] });
+  expect(message).toMatch(
+    /does not recover in [\d,]+ further steps.*\n +[\d,]{2,} times {2}s\d receives from/s,
+  );
+});
+
 test('a property that the service does not promise can be skipped', async () => {
   const service = {
     ...createRegister('needs-everybody'),
