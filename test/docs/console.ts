@@ -1,7 +1,7 @@
 /** Runs the commands that the pages show. */
-import { readdirSync, symlinkSync } from 'node:fs';
+import { copyFileSync, readdirSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
-import { folderForAll, root, start, synodOnPath } from '../cli/run.ts';
+import { folderForAll, linkPackage, root, start, synodOnPath } from '../cli/run.ts';
 
 /** A folder that looks like the checkout, so that what a command writes does not end up there. */
 export function lookAlike(folder = folderForAll()): string {
@@ -11,9 +11,18 @@ export function lookAlike(folder = folderForAll()): string {
   return folder;
 }
 
-/** Runs a command in a shell, and returns the lines of both its outputs. */
+/** A reader's project, which has Synod installed and one saved file of docs/examples. */
+export function createProjectWith(example: string): string {
+  const folder = folderForAll();
+  linkPackage(folder);
+  copyFileSync(join(root, 'docs/examples', example), join(folder, example));
+  return folder;
+}
+
+/** Runs a command in a shell, and returns the lines of both its outputs. `npx synod` starts the build under test. */
 export async function runInShell(command: string, folder: string) {
-  const { status, stdout } = await start(['sh', '-c', `exec 2>&1; ${command}`], {
+  const script = `exec 2>&1; ${command.replaceAll('npx synod ', 'synod ')}`;
+  const { status, stdout } = await start(['sh', '-c', script], {
     cwd: folder,
     env: { PATH: synodOnPath(folder), NO_COLOR: '1' },
   }).ended;

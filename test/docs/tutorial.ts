@@ -29,7 +29,7 @@ export function readTutorial(path: string, fileName: string) {
   async function check(source: string, expectedStatus: number): Promise<string[]> {
     const folder = temporaryFolder();
     writeFileSync(join(folder, fileName), source);
-    const { status, lines } = await runInShell(command.replace('npx ', ''), folder);
+    const { status, lines } = await runInShell(command, folder);
     expect(status, lines.join('\n')).toBe(expectedStatus);
     if (status === 0) expect(lines.length).toBeLessThanOrEqual(20);
     else expect(lines.slice(-10).join('\n')).toMatch(/^✗ violated/m);
