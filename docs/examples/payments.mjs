@@ -2,7 +2,7 @@ import { design, protocol } from 'synod';
 
 const { actor, always, choose, everyStep, leadsTo, sometimes, system } = protocol();
 
-function payments({ amounts, retries, deduplicates }) {
+function payments({ amounts, retries, deduplicates, refunds }) {
   const client = actor('client', {
     state: { phase: 'idle', amount: 0 },
     steps: {
@@ -28,6 +28,7 @@ function payments({ amounts, retries, deduplicates }) {
     receive: {
       charge(self, { from, amount }, send) {
         if (!deduplicates || self.charged === 0) self.charged += amount;
+        else if (refunds) self.charged -= amount;
         send(from, { type: 'receipt' });
       },
     },
@@ -48,10 +49,11 @@ function payments({ amounts, retries, deduplicates }) {
 }
 
 export default design({
-  parameters: { amounts: [5, 10], retries: true, deduplicates: true },
+  parameters: { amounts: [5, 10], retries: true, deduplicates: true, refunds: false },
   system: payments,
   variants: {
     'no-deduplication': { parameters: { deduplicates: false }, violates: 'charged at most once' },
+    'refunds-duplicates': { parameters: { refunds: true }, violates: 'no refunds' },
     'no-retries': { parameters: { retries: false }, violates: 'every payment ends' },
   },
 });

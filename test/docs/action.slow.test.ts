@@ -100,8 +100,8 @@ test.each([
 
 test.each([
   ['design.mjs --strict', 0, 'holds', /^### ✅ holds: payments/],
-  ['design.mjs --variants --strict', 0, 'holds', /^### ✅ payments: 3 of 3 as expected\n[^$]*no-retries/],
-  ['design.mjs --variants --max-states 2', 3, 'incomplete', /^### ❔ payments: \d of 3 as expected/],
+  ['design.mjs --variants --strict', 0, 'holds', /^### ✅ payments: 4 of 4 as expected\n[^$]*no-retries/],
+  ['design.mjs --variants --max-states 2', 3, 'incomplete', /^### ❔ payments: \d of 4 as expected/],
 ])('%s runs in a project that has not installed Synod', async (args, status, verdict, summary) => {
   const project = temporaryFolder();
   copyFileSync(join(root, 'docs/examples/payments.mjs'), join(project, 'payments.mjs'));

@@ -5,7 +5,7 @@ import { describe, test } from 'vitest';
 import { withoutSlow } from '../budget.ts';
 import { root } from '../cli/run.ts';
 import { needsTool } from '../needs.ts';
-import { lookAlike, runInShell } from './console.ts';
+import { createProjectWith, lookAlike, runInShell } from './console.ts';
 import { documentsWithCommands, shownIn } from './documents.ts';
 import { expectTranscript } from './transcripts.ts';
 
@@ -13,6 +13,12 @@ import { expectTranscript } from './transcripts.ts';
 const isSlow = (command: string) => command.startsWith('npm run -s why');
 
 const needsPython = needsTool('python3');
+
+/** The commands of these pages check a file that the reader has saved. */
+const SAVED_EXAMPLES: Record<string, string> = {
+  'docs/your-own-design.md': 'payments.mjs',
+  'docs/warnings.md': 'payments.mjs',
+};
 
 /** Several pages show the proof, which writes no file and so needs only one run. */
 let proof: ReturnType<typeof runInShell> | undefined;
@@ -27,7 +33,8 @@ for (const page of documentsWithCommands()) {
   const shown = withoutSlow(shownIn(text), ({ command }) => isSlow(command));
   if (shown.length === 0) continue;
   describe(page, () => {
-    const folder = lookAlike();
+    const saved = SAVED_EXAMPLES[page];
+    const folder = saved ? createProjectWith(saved) : lookAlike();
     for (const { line, command, output } of shown)
       test(`line ${line}: ${command}`, command.includes('python3') ? needsPython : {}, async () => {
         const after = text
