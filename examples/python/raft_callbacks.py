@@ -20,6 +20,9 @@ class Wrapper:
     def time_out(self):
         self.timers.pop("election")()
 
+    def timer(self, name):
+        self.timers.pop(name)()
+
     def command(self, command):
         self.node.submit(command)
 
@@ -27,11 +30,11 @@ class Wrapper:
         self.node.on_message(message)
 
     def state(self):
-        return {**self.node.state, "timers": sorted(self.timers)}
+        return {**self.node.state, "timers": sorted(self.timers.keys() - {"election"})}
 
     def stop(self):
         pass
 
 
 if __name__ == "__main__":
-    raft_server(Wrapper)
+    raft_server(Wrapper, timers=True)
