@@ -88,7 +88,7 @@ export async function renderStill(page: string, tag: string): Promise<string> {
     '<RaftFigure />': () => [renderRaftAndPaxos()],
     '<RaftVotesFigure />': () => [picture('raft-votes')],
     '<SandboxFigure />': () => [
-      'This is the position that you reach. Bo’s three requests are still on their way.',
+      'The picture shows the votes at that moment. Bo’s three requests are still on their way.',
       picture('sandbox'),
     ],
     '<FastPaxosQuorums />': () => [renderFastQuorums()],
