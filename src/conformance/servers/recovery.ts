@@ -88,8 +88,9 @@ const MAX_ROUNDS_WITH_SENDS = 30;
 /** A timer may be one tick of a clock, and an answer may need several heartbeats. */
 const MAX_ROUNDS = 600;
 const SHOWN_ROUNDS = 2;
-/** A server may give each timer a new name, so the number of timers that are tried as a read's deadline needs a limit. */
-const MAX_HELD_TIMERS = 12;
+/** Each combination of this many timers is held back in an attempt of its own. */
+const MAX_SUSPECTED_TIMERS = 4;
+const DEADLINE_DOUBT = "the leader's own timers end every read before its answer";
 
 /**
  * Gives a read to the leader of a group that has recovered, and describes the stall if no answer comes. The group then
@@ -116,7 +117,9 @@ export async function findUnansweredRead<S, M extends Envelope, E extends AnySer
     const isDeposed = () => leaders.some((leader) => !listLeaders().includes(leader));
     const [due, senders] = [new Map<string, number>(), new Set<string>()];
     const heldTimers = new Map<string, () => Promise<unknown>>();
+    const earlierTimers = new Set(listTimers());
     for (const leader of leaders) await group.act(leader, 'read');
+    const startedTimers = new Set(listTimers()).difference(earlierTimers);
     const roundStarts = await takeIdleRounds(
       run,
       group,
@@ -133,10 +136,22 @@ export async function findUnansweredRead<S, M extends Envelope, E extends AnySer
     );
     // The next attempt must begin like this one.
     for (const fire of heldTimers.values()) if (!isDone() && !isDeposed()) await fire();
-    return { ids, roundStarts, due, senders, isDone: isDone(), isDeposed: isDeposed() };
+    const suspects = [
+      ...startedTimers.difference(senders),
+      ...new Set(due.keys()).difference(senders).difference(earlierTimers),
+      ...earlierTimers.difference(senders),
+      ...startedTimers,
+    ];
+    return {
+      ids,
+      roundStarts,
+      due,
+      suspects: [...new Set(suspects)],
+      isDone: isDone(),
+      isDeposed: isDeposed(),
+    };
   }
 
-  const earlierTimers = listTimers();
   const first = await attemptRead();
   if (first.isDone || first.isDeposed) return undefined;
   const { ids, roundStarts } = first;
@@ -147,22 +162,21 @@ export async function findUnansweredRead<S, M extends Envelope, E extends AnySer
     facts: `${group.members.toSorted().join(', ')} stay connected and decide a new command, but ${formatList(reads)} in ${formatCount(roundStarts.length, 'round')} without another request`,
   };
   // A leader may drop a read, as while it renews a lease, but not the second attempt too.
-  const { due, senders, isDone, isDeposed } = await attemptRead();
+  const { due, suspects, isDone, isDeposed } = await attemptRead();
   if (isDone || isDeposed) return undefined;
 
-  // A timer may be the read's own deadline, so each timer is held back in one further attempt. Heartbeats come last,
-  // because a leader may step down without them.
-  const isHeartbeat = (name: string) => earlierTimers.includes(name) && senders.has(name);
-  const candidates = [...due].slice(0, MAX_HELD_TIMERS).sort(([a], [b]) => +isHeartbeat(a) - +isHeartbeat(b));
-  for (const [heldName, heldPlace] of candidates) {
+  // A timer that sends nothing, or that the read has started, may be a deadline for reads. The likeliest deadlines are held
+  // back first, because the leader may step down without one of the others.
+  for (let mask = 1; mask < 2 ** Math.min(suspects.length, MAX_SUSPECTED_TIMERS); mask++) {
+    const held = suspects.slice(0, MAX_SUSPECTED_TIMERS).filter((_, index) => mask & (1 << index));
+    // A server may give each timer a new name.
     const attempt = await attemptRead((name, place) =>
-      due.has(name) ? name === heldName : place === heldPlace,
+      held.some((suspect) => (due.has(name) ? name === suspect : place === due.get(suspect))),
     );
     if (attempt.isDone) return undefined;
-    if (attempt.isDeposed)
-      return withDoubt(stall, "one of the leader's timers ends every read before its answer");
+    if (attempt.isDeposed) return withDoubt(stall, DEADLINE_DOUBT);
   }
-  return stall;
+  return withDoubt(stall, suspects.length > MAX_SUSPECTED_TIMERS ? DEADLINE_DOUBT : undefined);
 }
 
 const nameOf = (timer: unknown): string => Object(timer).name;

@@ -146,7 +146,7 @@ describe('a stall that the wrapper may cause', () => {
 const readsWithDeadline =
   (
     listTimers: (own: string[], others: string[]) => string[],
-    { isChained = false, isNumbered = false } = {},
+    { isChained = false, isNumbered = false, hasTwo = false } = {},
   ) =>
   (): Respond => {
     const respond = RAFT.createServer();
@@ -166,6 +166,7 @@ const readsWithDeadline =
         [read, count] = [{ call, heartbeats: 0 }, count + 1];
         own = [...new Set([...own, toName('batch'), ...(isChained ? [] : [toName('deadline')])])];
       }
+      if (kind === 'read' && hasTwo) own = [...new Set([...own, 'deadline of the client'])];
       if (kind === 'batch' && isChained) own = [...new Set([...own, toName('deadline')])];
       const isBatched = !own.includes(toName('batch'));
       const startsRead = kind === 'heartbeat' && read && isBatched && ++read.heartbeats === 2;
@@ -179,11 +180,36 @@ describe.each([
   ['before', (own: string[], others: string[]) => [...own, ...others]],
   ['after', (own: string[], others: string[]) => [...others, ...own]],
 ])("a read's deadline that is listed %s the heartbeat", (_, listTimers) => {
-  test.each([{}, { isChained: true }, { isNumbered: true }])(
+  test.each([{}, { isChained: true }, { isNumbered: true }, { hasTwo: true }])(
     'does not count against the leader, with %j',
     async (options) => {
       const report = await assertRaftSample(readsWithDeadline(listTimers, options), { walks: 10 });
       expect(report.accepted).toBe(true);
     },
   );
+});
+
+/** Gives a leader the timer `quorum`, which deposes the leader if that timer fires three times without a heartbeat. */
+const checksQuorum = (createServer: () => Respond) => (): Respond => {
+  const respond = createServer();
+  let missed = 0;
+  let latest: ReturnType<Respond>;
+  return async (call) => {
+    if (call.type === 'hello') return await respond(call);
+    const isCheck = call.event?.name === 'quorum';
+    if (!call.event || call.event.name === 'heartbeat') missed = 0;
+    if (!isCheck) latest = await respond(call);
+    else if (++missed < 3) latest = { ...latest, send: [], reads: [] };
+    else latest = await respond({ ...call, event: { type: 'time-out' } } as typeof call);
+    const { role, timers } = latest.state;
+    return {
+      ...latest,
+      state: { ...latest.state, timers: role === 'leader' ? ['quorum', ...timers] : timers },
+    };
+  };
+};
+
+test('a leader that checks its quorum is not deposed while its deadline is looked for', async () => {
+  const createServer = checksQuorum(readsWithDeadline((own, others) => [...others, ...own]));
+  expect((await assertRaftSample(createServer, { walks: 10 })).accepted).toBe(true);
 });
