@@ -179,6 +179,14 @@ describe('a replay', () => {
     });
   });
 
+  test('shows a program that itself makes a value too long', needsTool(PYTHON), async () => {
+    const pads = "if (call.event?.message?.value?.length > 100) call.event.message.value += '-'.repeat(255);";
+    const [broken, fixed] = [pads, ''].map((edit) => wrap('acceptor', edit, { maxValueBytes: 255 }));
+    const saved = temporaryFile('bug.json', await report('paxos', '--acceptor', broken!, '--quick'));
+    expect(await synod('replay', saved, '--acceptor', broken!)).toMatchObject({ status: 1 });
+    expect(await synod('replay', saved, '--acceptor', fixed!)).toMatchObject({ status: 0 });
+  });
+
   test('of a further search gives a leader its peers', needsTool(PYTHON), async () => {
     const needsPeers = "if (call.type === 'reset') assert((start = call).self.peers);";
     const forgets = wrap(

@@ -72,15 +72,23 @@ const findLargestNumber = (counterexample: Counterexample): number =>
     .flatMap(listNumbers)
     .reduce((a, b) => Math.max(a, b), 0);
 
+/** Lists the values that come from the check. A value that a role is the first to send may be that role's mistake. */
+function listGivenValues({ steps }: Counterexample): string[] {
+  const isGiven = new Map<unknown, boolean>();
+  for (const { event, message, sent } of steps) {
+    isGiven.getOrInsert(Object(message ?? event).value, true);
+    for (const each of sent) isGiven.getOrInsert(Object(each).value, Object(each).type === 'request');
+  }
+  return [...isGiven].flatMap(([value, given]) => (given && typeof value === 'string' ? [value] : []));
+}
+
 /** Returns a limit that the programs have declared since a run was saved, and that rules the run out. */
 export function findExceededLimit(
   counterexample: Counterexample,
   limits: InputLimits,
 ): keyof InputLimits | undefined {
   const { maxInteger = Infinity, maxValueBytes = Infinity, noNulInValues } = limits;
-  const values = listMessages(counterexample).flatMap((message) =>
-    'value' in message ? [message.value] : [],
-  );
+  const values = listGivenValues(counterexample);
   if (values.some((value) => Buffer.byteLength(value) > maxValueBytes)) return 'maxValueBytes';
   if (noNulInValues && values.some((value) => value.includes('\0'))) return 'noNulInValues';
   return findLargestNumber(counterexample) > maxInteger ? 'maxInteger' : undefined;
