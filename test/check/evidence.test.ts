@@ -105,6 +105,28 @@ test.each([
   expect(listEntries(report)).toEqual(entries);
 });
 
+type Job = { id: number; isDone: boolean };
+
+test.each([
+  ['records', (jobs: Job[]) => jobs, []],
+  ['entries', (jobs: Job[]) => Object.entries(jobs), []],
+  ['records and a failure', (jobs: Job[]) => [...jobs, { id: -1, isDone: true }], ['forced-choice:run']],
+])('a fair step with a guard after a choice among %s', async (_, listOptions, entries) => {
+  const { actor, choose, eventually, system } = protocol<never>();
+  const world = actor('world', {
+    state: { jobs: [0, 1].map((id) => ({ id, isDone: false })) },
+    steps: {
+      run(self) {
+        const { id, isDone } = [choose<unknown>(listOptions(self.jobs))].flat().at(-1) as Job;
+        if (!isDone) self.jobs[id]!.isDone = true;
+      },
+    },
+  });
+  const properties = [eventually('done', [world], ({ jobs }) => jobs.every(({ isDone }) => isDone))];
+  const report = await check(system('jobs', { actors: [world], fairness: { weak: ['run'] }, properties }));
+  expect(listEntries(report)).toEqual(entries);
+});
+
 test('a fair step whose failure writes the same value again gets a warning', async () => {
   const { actor, choose, eventually, system } = protocol<never>();
   const client = actor('client', {

@@ -20,9 +20,11 @@ export function findForcedChoices({ properties, handlerTrials }: Subject): Warni
   return [...trialsByRule]
     .filter(([, trials]) => {
       const results = trials.map(tryChoices);
-      const effective = new Set(results.flatMap((result) => [...result.effective]));
+      const effective = new Set(results.flatMap((result) => result.effective.flat()));
+      const isNeverEffective = (names: string[]) => !names.some((name) => effective.has(name));
       return results.some(
-        (result) => result.effective.size > 0 && (result.hasIdleWrite || !result.idle.isSubsetOf(effective)),
+        (result) =>
+          result.effective.length > 0 && (result.hasIdleWrite || result.idle.some(isNeverEffective)),
       );
     })
     .map(([rule]) => ({
@@ -58,10 +60,16 @@ function discardsEffect(trial: Trial): boolean {
 
 /**
  * Returns the options that are chosen in an alternative with an effect, those that are chosen in an alternative without
- * one, and whether such an alternative writes.
+ * one, and whether such an alternative writes. Each option is given by its names.
  */
-function tryChoices(trial: Trial): { effective: Set<string>; idle: Set<string>; hasIdleWrite: boolean } {
-  const options = { effective: new Set<string>(), idle: new Set<string>(), hasIdleWrite: false };
+function tryChoices(trial: Trial): { effective: string[][]; idle: string[][]; hasIdleWrite: boolean } {
+  const options = { effective: [] as string[][], idle: [] as string[][], hasIdleWrite: false };
+  // A record that a guard rejects has other values than those that the guard accepts, so all records of the state share a name.
+  const stateText = canonical(trial.states);
+  const isFromState = (value: unknown): boolean =>
+    [value]
+      .flat()
+      .some((part) => typeof part === 'object' && part !== null && stateText.includes(canonical(part)));
   const runOnce = () => {
     const { run, hasEffect } = prepareRun(trial);
     run();
@@ -71,7 +79,10 @@ function tryChoices(trial: Trial): { effective: Set<string>; idle: Set<string>; 
     if (effect === undefined) return;
     options.hasIdleWrite ||= !effect && writes(trial, choice);
     for (const [call, { value }] of choice.entries())
-      options[effect ? 'effective' : 'idle'].add(canonical([call, value]));
+      options[effect ? 'effective' : 'idle'].push([
+        canonical([call, value]),
+        ...(isFromState(value) ? [`${call}`] : []),
+      ]);
   };
   try {
     forEachAlternative(runOnce, noteAlternative, /* needsChoice */ true);
