@@ -88,8 +88,9 @@ const MAX_ROUNDS_WITH_SENDS = 30;
 /** A timer may be one tick of a clock, and an answer may need several heartbeats. */
 const MAX_ROUNDS = 600;
 const SHOWN_ROUNDS = 2;
-/** Each combination of this many timers is held back in an attempt of its own. */
-const MAX_SUSPECTED_TIMERS = 4;
+/** Each combination of this many timers is held back in an attempt of its own, and then so many others one by one. */
+const MAX_COMBINED_TIMERS = 4;
+const MAX_SINGLE_TIMERS = 12;
 const DEADLINE_DOUBT = "the leader's own timers end every read before its answer";
 
 /**
@@ -165,10 +166,16 @@ export async function findUnansweredRead<S, M extends Envelope, E extends AnySer
   const { due, suspects, isDone, isDeposed } = await attemptRead();
   if (isDone || isDeposed) return undefined;
 
-  // A timer that sends nothing, or that the read has started, may be a deadline for reads. The likeliest deadlines are held
+  // Any timer may be a deadline for reads. Those that send nothing, or that the read has started, are held
   // back first, because the leader may step down without one of the others.
-  for (let mask = 1; mask < 2 ** Math.min(suspects.length, MAX_SUSPECTED_TIMERS); mask++) {
-    const held = suspects.slice(0, MAX_SUSPECTED_TIMERS).filter((_, index) => mask & (1 << index));
+  const combined = suspects.slice(0, MAX_COMBINED_TIMERS);
+  const combinations: string[][] = [[]];
+  for (const name of combined) combinations.push(...combinations.map((set) => [...set, name]));
+  const others = [...new Set([...suspects, ...due.keys()])].slice(combined.length);
+  for (const held of [
+    ...combinations.slice(1),
+    ...others.slice(0, MAX_SINGLE_TIMERS).map((name) => [name]),
+  ]) {
     // A server may give each timer a new name.
     const attempt = await attemptRead((name, place) =>
       held.some((suspect) => (due.has(name) ? name === suspect : place === due.get(suspect))),
@@ -176,7 +183,8 @@ export async function findUnansweredRead<S, M extends Envelope, E extends AnySer
     if (attempt.isDone) return undefined;
     if (attempt.isDeposed) return withDoubt(stall, DEADLINE_DOUBT);
   }
-  return withDoubt(stall, suspects.length > MAX_SUSPECTED_TIMERS ? DEADLINE_DOUBT : undefined);
+  const isCertain = suspects.length <= MAX_COMBINED_TIMERS && others.length <= MAX_SINGLE_TIMERS;
+  return withDoubt(stall, isCertain ? undefined : DEADLINE_DOUBT);
 }
 
 const nameOf = (timer: unknown): string => Object(timer).name;

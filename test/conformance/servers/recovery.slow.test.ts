@@ -213,3 +213,25 @@ test('a leader that checks its quorum is not deposed while its deadline is looke
   const createServer = checksQuorum(readsWithDeadline((own, others) => [...others, ...own]));
   expect((await assertRaftSample(createServer, { walks: 10 })).accepted).toBe(true);
 });
+
+test('a periodic timer that sends may be the deadline too', async () => {
+  const createServer = (): Respond => {
+    const respond = readsWithDeadline((own, others) => [
+      ...own.filter((name) => name !== 'deadline'),
+      ...others,
+    ])();
+    const listDeadline = ({ state, ...response }: ReturnType<Respond>) => ({
+      ...response,
+      state: { ...state, timers: state.role === 'leader' ? ['deadline', ...state.timers] : state.timers },
+    });
+    return async (call) => {
+      const response = await respond(call);
+      if (call.type === 'hello') return response;
+      const isDeadline = call.event?.name === 'deadline';
+      return listDeadline(
+        isDeadline ? await respond({ ...call, event: { ...call.event, name: 'heartbeat' } }) : response,
+      );
+    };
+  };
+  expect((await assertRaftSample(createServer, { walks: 10 })).accepted).toBe(true);
+});
