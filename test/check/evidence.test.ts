@@ -110,6 +110,11 @@ type Job = { id: number; isDone: boolean };
 test.each([
   ['records', (jobs: Job[]) => jobs, []],
   ['entries', (jobs: Job[]) => Object.entries(jobs), []],
+  [
+    'outcomes that equal a record',
+    (jobs: Job[]) => [jobs.find(({ isDone }) => !isDone) ?? jobs[0]!, { id: 0, isDone: true }],
+    ['forced-choice:run'],
+  ],
   ['records and a failure', (jobs: Job[]) => [...jobs, { id: -1, isDone: true }], ['forced-choice:run']],
 ])('a fair step with a guard after a choice among %s', async (_, listOptions, entries) => {
   const { actor, choose, eventually, system } = protocol<never>();

@@ -64,24 +64,24 @@ function discardsEffect(trial: Trial): boolean {
  */
 function tryChoices(trial: Trial): { effective: string[][]; idle: string[][]; hasIdleWrite: boolean } {
   const options = { effective: [] as string[][], idle: [] as string[][], hasIdleWrite: false };
-  // A record that a guard rejects has other values than those that the guard accepts, so all records of the state share a name.
+  // A job that a guard rejects has other fields than it had when it was open, so its place among the options names it too.
   const stateText = canonical(trial.states);
-  const isFromState = (value: unknown): boolean =>
-    [value]
-      .flat()
-      .some((part) => typeof part === 'object' && part !== null && stateText.includes(canonical(part)));
+  const hideStateParts = (value: unknown): unknown => {
+    if (typeof value === 'object' && value !== null && stateText.includes(canonical(value))) return {};
+    return Array.isArray(value) ? value.map(hideStateParts) : value;
+  };
   const runOnce = () => {
     const { run, hasEffect } = prepareRun(trial);
     run();
     return hasEffect();
   };
-  const noteAlternative = (effect: boolean | undefined, choice: Choice) => {
+  const noteAlternative = (effect: boolean | undefined, choice: Choice, indexes: readonly number[]) => {
     if (effect === undefined) return;
     options.hasIdleWrite ||= !effect && writes(trial, choice);
     for (const [call, { value }] of choice.entries())
       options[effect ? 'effective' : 'idle'].push([
         canonical([call, value]),
-        ...(isFromState(value) ? [`${call}`] : []),
+        canonical([call, indexes[call], hideStateParts(value)]),
       ]);
   };
   try {
