@@ -131,16 +131,12 @@ export function formatFailure({ cluster, judgement }: Outcome, failure: Failure,
     );
     lines.push(...describeEffects(cluster, step));
   }
-  if (calm && end < steps.length) lines.push(...summarizeStall(cluster, steps.slice(end), numbers));
+  if (calm && end < steps.length) lines.push(...summarizeStall(cluster, steps.slice(end)));
   return toText([...lines, '', advice]);
 }
 
 /** A stall repeats a few kinds of step, and the last step of each kind shows the state in which the servers are stuck. */
-function summarizeStall(
-  cluster: Cluster,
-  steps: readonly Step[],
-  numbers: ReadonlyMap<number, number>,
-): string[] {
+function summarizeStall(cluster: Cluster, steps: readonly Step[]): string[] {
   const kinds = Map.groupBy(steps, ({ server, event }) => `${server} ${findEventKind(event)}`);
   const commonest = [...kinds.values()].sort((a, b) => b.length - a.length).slice(0, SHOWN_KINDS_OF_STALL);
   const examples = commonest.map((kind) => ({ step: kind.at(-1)!, count: kind.length }));
@@ -149,7 +145,7 @@ function summarizeStall(
     ...examples
       .sort((a, b) => a.step.id - b.step.id)
       .flatMap(({ step, count }) => [
-        `${formatCount(count, 'time').padStart(14)}  ${step.server} ${describeEvent(cluster, step, numbers)}`,
+        `${formatCount(count, 'time').padStart(14)}  ${step.server} ${describeEvent(cluster, step)}`,
         ...describeEffects(cluster, step),
       ]),
   ];
@@ -158,16 +154,17 @@ function summarizeStall(
 const describeEffects = ({ effects }: Cluster, step: Step): string[] =>
   (effects?.get(step) ?? []).map((effect) => `${' '.repeat(19)}${effect}`);
 
-function describeEvent(cluster: Cluster, { event }: Step, numbers: ReadonlyMap<number, number>): string {
+function describeEvent(cluster: Cluster, { event }: Step, numbers?: ReadonlyMap<number, number>): string {
+  const cause = numbers && 'cause' in event ? ` (step ${numbers.get(event.cause)})` : '';
   switch (event.type) {
     case 'start':
       return 'starts';
     case 'crash':
       return 'crashes';
     case 'receive':
-      return `receives from ${event.from} (step ${numbers.get(event.cause)}) ${event.message}`;
+      return `receives from ${event.from}${cause} ${event.message}`;
     case 'timer':
-      return `fires its timer ${event.name ?? `of ${event.ms.toFixed(0)} ms`} (step ${numbers.get(event.cause)})`;
+      return `fires its timer ${event.name ?? `of ${event.ms.toFixed(0)} ms`}${cause}`;
     case 'sync':
       return 'has synced its disk';
     case 'request':
