@@ -43,6 +43,14 @@ export class Branch {
     for (const key of this.keys) if (fields[key] === undefined || !hasOwnKey.call(fields, key)) return false;
     return presentCount === this.keys.length;
   }
+
+  /** Returns the frozen value whose children have these deeply frozen values. */
+  build(values: unknown[]): object {
+    if (this.isList) return freezeWithFrozenParts(values);
+    const record: Fields = {};
+    for (let index = 0; index < values.length; index++) addField(record, this.keys[index]!, values[index]);
+    return freezeWithFrozenParts(record);
+  }
 }
 
 function listKeys(value: object): string[] {
@@ -97,49 +105,36 @@ export class Slots {
 
   /**
    * @param state a deeply frozen state
+   * @param held the state that the vector holds, whose shared parts need no work
    * @throws ShapeChange
    */
-  encode(actor: number, state: unknown, vector: Int32Array): void {
-    encodePart(this.roots[actor]!, state, vector);
+  encode(actor: number, state: unknown, vector: Int32Array, held?: unknown): void {
+    encodePart(this.roots[actor]!, state, vector, held);
   }
 
-  /**
-   * Returns the deeply frozen state of an actor.
-   *
-   * @param like a state of the same shape, whose equal parts the result shares
-   */
-  decode(actor: number, vector: ArrayLike<number>, like?: unknown): unknown {
-    return decodePart(this.roots[actor]!, vector, like);
+  /** Returns the deeply frozen state of an actor. */
+  decode(actor: number, vector: ArrayLike<number>): unknown {
+    return decodePart(this.roots[actor]!, vector);
   }
 }
 
 export const listFields = (part: Part): number[] =>
   part instanceof Slot ? [part.field] : part.children.flatMap(listFields);
 
-function encodePart(part: Part, value: unknown, vector: Int32Array): void {
+function encodePart(part: Part, value: unknown, vector: Int32Array, held: unknown): void {
+  if (value === held && held !== undefined) return;
   if (part instanceof Slot) {
     vector[part.field] = part.values.id(value, value);
     return;
   }
   if (!part.fits(value)) throw new ShapeChange(part);
-  for (let index = 0; index < part.keys.length; index++)
-    encodePart(part.children[index]!, value[part.keys[index]!], vector);
+  for (let index = 0; index < part.keys.length; index++) {
+    const key = part.keys[index]!;
+    encodePart(part.children[index]!, value[key], vector, (held as Fields | undefined)?.[key]);
+  }
 }
 
-function decodePart(part: Part, vector: ArrayLike<number>, like: unknown): unknown {
+function decodePart(part: Part, vector: ArrayLike<number>): unknown {
   if (part instanceof Slot) return part.values.values[vector[part.field]!];
-  const { keys, children, isList } = part;
-  const old = like as Fields | undefined;
-  const values = new Array<unknown>(keys.length);
-  let isSame = old !== undefined;
-  for (let index = 0; index < keys.length; index++) {
-    const oldChild = old?.[keys[index]!];
-    values[index] = decodePart(children[index]!, vector, oldChild);
-    isSame &&= values[index] === oldChild;
-  }
-  if (isSame) return like;
-  if (isList) return freezeWithFrozenParts(values);
-  const record: Fields = {};
-  for (let index = 0; index < keys.length; index++) addField(record, keys[index]!, values[index]);
-  return freezeWithFrozenParts(record);
+  return part.build(part.children.map((child) => decodePart(child, vector)));
 }
