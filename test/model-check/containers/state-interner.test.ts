@@ -1,4 +1,6 @@
 import { expect, test } from 'vitest';
+import { offerState } from '../../../model-check/json/canonical.ts';
+import { freezeLike } from '../../../model-check/json/sharing.ts';
 import { createStateInterner } from '../../../model-check/tables/interner.ts';
 import type { Any } from '../untyped.ts';
 
@@ -17,6 +19,16 @@ test('a state shares the equal parts of its predecessor, but one state never has
   expect(new Set([...first.left, ...first.right]).size).toBe(3);
   const moved = states.values[states.id({ left: first.left, right: first.left }, first)];
   expect(moved.right).not.toBe(moved.left);
+});
+
+test('only the first interner keeps an offered state itself, so two actors never have the same object', () => {
+  const state = offerState(freezeLike({ rows: [{ n: 1 }] }));
+  const [first, second] = [createStateInterner<Any>(), createStateInterner<Any>()].map(
+    (states) => states.values[states.id(state)],
+  );
+  expect(first).toBe(state);
+  expect(second).toEqual(state);
+  expect(second.rows[0]).not.toBe(state.rows[0]);
 });
 
 test('two states have the same id exactly if their canonical JSON is the same', () => {
