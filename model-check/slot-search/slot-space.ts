@@ -57,9 +57,11 @@ export class SlotSpace {
     this.system = system;
     this.handlers = handlers;
     this.crashBudget = system.crashes?.budget ?? 0;
-    this.initials = initials.map((states) => states.map((state) => freezeLike(state)));
-    for (const actor of system.actors.keys())
-      this.slots.addActor(this.initials.map((states) => states[actor]));
+    const copies = system.actors.map(() => new Map<unknown, unknown>());
+    this.initials = initials.map((states) =>
+      states.map((state, actor) => copies[actor]!.getOrInsertComputed(state, freezeLike)),
+    );
+    for (const distinct of copies) this.slots.addActor([...distinct.values()]);
     this.width = this.slots.width + 1;
     this.tries = new Tries(this.slots, reuse);
     this.tries.onRun = (trie, course, vector) => this.witnesses.add(trie, course, vector);
