@@ -2,6 +2,7 @@
 import { isHandlerException } from '../../gateway/exceptions.ts';
 import { frozenCopy, isDeepFrozen } from '../../json/canonical.ts';
 import { copyJson, type Draft } from '../../json/draft.ts';
+import { isSameJson } from '../../json/equality.ts';
 import { findCurrentReuse, type Reuse } from '../../purity/reuse.ts';
 import { StateTries } from '../../slots/state-tries.ts';
 import type { RunContext, Trie } from '../../slots/tries.ts';
@@ -39,9 +40,11 @@ function toRun(effect: Effect | undefined, choice: Choice): Run {
 
 /** What one check reuses of one handler. */
 interface Reused {
+  readonly reuse: Reuse;
   /** The number of alternatives that have been listed, and how many of them a trie has lacked. */
   listedCount: number;
   missCount: number;
+  hasManyRuns: boolean;
   /** The trie for each received message. */
   readonly tries: Map<Input, Trie>;
   /** The choice and the messages of each leaf. */
@@ -71,14 +74,19 @@ export class HandlerRuns {
 
   /** Returns the run of each alternative. There is at least one. */
   list(states: readonly unknown[], input?: Input): Run[] {
+    const reused = this.findReused(input);
+    const runs = (reused && this.listFromTrie(reused, states, input)) ?? this.listOnDrafts(states, input);
+    if (reused) {
+      reused.listedCount += runs.length;
+      reused.hasManyRuns ||= runs.length > MAX_SCANNED_RUNS;
+    }
+    return runs;
+  }
+
+  private findReused(input: Input): Reused | undefined {
     const reuse = findCurrentReuse();
     // The same list of gathered messages hardly ever comes again.
-    const reused =
-      reuse && !Array.isArray(input) ? this.reused.getOrInsertComputed(reuse, createReused) : undefined;
-    const runs =
-      (reused && this.listFromTrie(reuse!, reused, states, input)) ?? this.listOnDrafts(states, input);
-    if (reused) reused.listedCount += runs.length;
-    return runs;
+    return reuse && !Array.isArray(input) ? this.reused.getOrInsertComputed(reuse, createReused) : undefined;
   }
 
   listOnDrafts(states: readonly unknown[], input: Input, needsChoice = this.needsChoice): Run[] {
@@ -89,13 +97,8 @@ export class HandlerRuns {
   }
 
   /** Returns undefined if a trie would not pay, or if the handler throws. */
-  private listFromTrie(
-    reuse: Reuse,
-    reused: Reused,
-    states: readonly unknown[],
-    input: Input,
-  ): Run[] | undefined {
-    const { listedCount, missCount, results } = reused;
+  private listFromTrie(reused: Reused, states: readonly unknown[], input: Input): Run[] | undefined {
+    const { reuse, listedCount, missCount, results } = reused;
     const { runsBeforeReuse } = reuse;
     if (listedCount < runsBeforeReuse || missCount > GRACE_MISSES + MAX_MISS_SHARE * listedCount)
       return undefined;
@@ -141,6 +144,10 @@ export class HandlerRuns {
 
   /** Returns the run that a choice names, or undefined if the handler does not offer it. Throws its exception. */
   runChoice(states: readonly unknown[], input: Input, choice: Choice): Run | undefined {
+    const reused = this.findReused(input);
+    const listed = reused && !reused.hasManyRuns ? this.listFromTrie(reused, states, input) : undefined;
+    const known = listed?.find((run) => !run.hadNoOption && isSameJson(run.choice, choice));
+    if (known) return known;
     const effect = runAlternative(choice, () => {
       const result = this.runOnDrafts(states, input);
       if (result.error) throw result.error;
@@ -187,10 +194,14 @@ export class HandlerRuns {
 /** Observing costs more than a plain run, so a handler whose tries lack most runs goes back to drafts for a while. */
 const MAX_MISS_SHARE = 1 / 8;
 const GRACE_MISSES = 1 << 10;
+/** Finding one run among this many in a trie is still faster than making it on drafts. */
+const MAX_SCANNED_RUNS = 32;
 
-const createReused = (): Reused => ({
+const createReused = (reuse: Reuse): Reused => ({
+  reuse,
   listedCount: 0,
   missCount: 0,
+  hasManyRuns: false,
   tries: new Map(),
   results: new Interner(),
 });

@@ -2,6 +2,7 @@
 import { afterEach, describe, expect, test, vi } from 'vitest';
 import { LivenessSearch } from '../../../model-check/eventually/eventually.ts';
 import { check, exploreByReference, protocol, type Report } from '../../../model-check/index.ts';
+import { HandlerRuns } from '../../../model-check/protocol/parts/handler-runs.ts';
 import { Reuse } from '../../../model-check/purity/reuse.ts';
 import { canonicalText } from '../../../model-check/reference/state.ts';
 import { initialStatesUnvalidated, stepsFromUnvalidated } from '../../../model-check/reference/steps.ts';
@@ -391,4 +392,27 @@ test('Reflect.ownKeys does not hide the reads that follow it', async () => {
   const properties = [always('is not bad', [a], ({ isBad }) => !isBad)];
   const design = system('locks', { actors: [a], actions, properties });
   expect((await checkTuned(design, ONLY_TRIES)).verdict).toBe('violated');
+});
+
+test('with symmetry, the image of a step with a choice comes from the trie, and the counts stay the same', async () => {
+  const names = ['a', 'b', 'c'];
+  const table = actor('table', {
+    state: { rows: Object.fromEntries(names.map((name) => [name, { count: 0 }])) },
+    steps: { tick: (self: Any) => countToTwo(self.rows[choose(names)]) },
+  });
+  const design = system('table', {
+    actors: [table, ...names.map((name) => actor(name, { state: {} }))],
+    interchangeable: names,
+    properties: [
+      always('counts are small', [table], ({ rows }: Any) => names.every((n) => rows[n].count < 3)),
+    ],
+  });
+  const runOnDrafts = vi.spyOn(prototypeOf(HandlerRuns), 'runOnDrafts');
+  let searchRuns = 0;
+  const onLevel = () => (searchRuns = runOnDrafts.mock.calls.length);
+  const report = await checkTuned(design, ONLY_TRIES, { symmetry: true, onLevel });
+  expect(report).toMatchObject({ verdict: 'holds', distinctStates: 10, symmetry: { represented: 3 ** 3 } });
+  // The symmetry of the initial state is verified before the search, and so without a trie.
+  expect(searchRuns).toBe(names.length);
+  expect(summarize(report)).toEqual(summarize(await checkTuned(design, NO_TRIES, { symmetry: true })));
 });
