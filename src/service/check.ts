@@ -198,7 +198,7 @@ async function reportViolation(
   report.violation = { property, message, seed: plan.seed, steps: length, run: SavedRun.parse(scenario) };
   const optOut =
     scenario.calm && property !== 'recovers'
-      ? ` If the service does not promise this, pass skip: ['${property}'].`
+      ? ` Servers whose states have diverged can stall too. If the service does not promise this property, pass skip: ['${property}'].`
       : '';
   const advice = `To repeat this check, pass seed: ${plan.seed} and runs: 1.${optOut}`;
   return Object.assign(await describeFailure(subject, failure, advice), { report });

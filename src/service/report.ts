@@ -15,7 +15,7 @@ import type { ServiceProperty } from './types.ts';
 const MAX_LINE_LENGTH = 240;
 const MAX_SHOWN_STEPS = 1000;
 const SHOWN_STEPS_OF_STALL = 15;
-const SHOWN_KINDS_OF_STALL = 15;
+const SHOWN_KINDS_OF_STALL = 30;
 
 /** The part of a report that `assertFixed` reads. */
 export const SavedRun = z.object({
@@ -123,7 +123,10 @@ export function formatFailure({ cluster, judgement }: Outcome, failure: Failure,
   if (start > 0) lines.push(`  (${formatCount(start, 'earlier step')})`);
   for (let index = start; index < end; index++) {
     const step = steps[index]!;
-    if (calm && index === script.length) lines.push('  From here on, there are no faults.');
+    if (calm && index === script.length)
+      lines.push(
+        '  From here on, there are no faults, but the check stops the servers that the service must do without.',
+      );
     if (calm && index === failure.length) lines.push('  The failure begins:');
     const time = `${step.time.toFixed(0)} ms`.padStart(9);
     lines.push(
@@ -138,10 +141,14 @@ export function formatFailure({ cluster, judgement }: Outcome, failure: Failure,
 /** A stall repeats a few kinds of step, and the last step of each kind shows the state in which the servers are stuck. */
 function summarizeStall(cluster: Cluster, steps: readonly Step[]): string[] {
   const kinds = Map.groupBy(steps, ({ server, event }) => `${server} ${findEventKind(event)}`);
-  const commonest = [...kinds.values()].sort((a, b) => b.length - a.length).slice(0, SHOWN_KINDS_OF_STALL);
+  // A rare timer often starts what the frequent messages only continue.
+  const isTimer = ([step]: readonly Step[]) => step!.event.type === 'timer';
+  const commonest = [...kinds.values()]
+    .sort((a, b) => +isTimer(b) - +isTimer(a) || b.length - a.length)
+    .slice(0, SHOWN_KINDS_OF_STALL);
   const examples = commonest.map((kind) => ({ step: kind.at(-1)!, count: kind.length }));
   return [
-    `  The service does not recover in ${formatCount(steps.length, 'further step')}. The most frequent kinds of step, each with its last example, are:`,
+    `  The service does not recover in ${formatCount(steps.length, 'further step')}. Its timers and most frequent steps, each with the last example, are:`,
     ...examples
       .sort((a, b) => a.step.id - b.step.id)
       .flatMap(({ step, count }) => [
@@ -170,6 +177,6 @@ function describeEvent(cluster: Cluster, { event }: Step, numbers?: ReadonlyMap<
     case 'request':
       return `is asked by ${event.client}#${cluster.operations.get(event.operation)!.seq} for ${event.input}`;
     case 'members':
-      return `is asked to make ${formatList(event.members)} the members`;
+      return `is asked to make ${formatList(event.members)} the members (seq ${event.change})`;
   }
 }
