@@ -107,9 +107,9 @@ test.each([
 });
 
 test('the report of a stall shows the steps that keep repeating', async () => {
-  const { message } = await failureOf({ ...createRegister('needs-everybody'), servers: [3] });
-  expect(message).toMatch(
-    /does not recover in [\d,]+ further steps.*\n +[\d,]{2,} times {2}s\d receives from/s,
+  const service = createCounter((host) => (host.disk.read() ? { request() {} } : {}));
+  expect((await failureOf(service)).message).toMatch(
+    /does not recover in [\d,]+ further steps.*\n +[\d,]{2,} times {2}s1 is asked by/s,
   );
 });
 
