@@ -269,13 +269,19 @@ const ROWS: readonly Row[] = [
 
 testRows(ROWS);
 
-test('a new node that is lost after the removal of its predecessor can be replaced in turn', async () => {
+/** Returns a cluster that has removed n2, while its successor n4 still waits for the state. */
+async function startWithUnfinishedReplacement() {
   const cluster = await startEmbedded();
   await cluster.stop(2);
   await cluster.write();
   await cluster.startBehind(4);
   void cluster.replace(2, 4);
   await expect.poll(cluster.voters).toBe('n1,n3');
+  return cluster;
+}
+
+test('a new node that is lost after the removal of its predecessor can be replaced in turn', async () => {
+  const cluster = await startWithUnfinishedReplacement();
   await cluster.stop(4);
   await cluster.start(5);
   expect(await cluster.replace(4, 5)).toBe('done');
@@ -293,12 +299,7 @@ test('two calls that replace running nodes never leave a single voter', async ()
 });
 
 test('a call does not remove one of two voters while that voter is down', async () => {
-  const cluster = await startEmbedded();
-  await cluster.stop(2);
-  await cluster.write();
-  await cluster.startBehind(4);
-  void cluster.replace(2, 4);
-  await expect.poll(cluster.voters).toBe('n1,n3');
+  const cluster = await startWithUnfinishedReplacement();
   await cluster.start(5);
   const call = cluster.replace(3, 5);
   await cluster.reaches(5);
