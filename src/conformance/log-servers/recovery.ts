@@ -1,7 +1,8 @@
 /** Ends each walk with fair rounds among a majority, which must then decide a new command and answer a read. */
 import type { Envelope, FailedEnding, RandomStream, WalkEnding } from '../../../model-check/internal.ts';
 import type { CheckLimits } from '../programs/limits.ts';
-import { type Endings, findUnansweredRead, RECOVERS, withDoubt } from '../servers/recovery.ts';
+import { type Endings, RECOVERS, withDoubt } from '../servers/recovery.ts';
+import { findUnansweredRead } from '../servers/unanswered-read.ts';
 import { countDecisions, LogGroup, listServers, majorityOf, sortByLastReceipt } from './group.ts';
 import type { LogRun } from './log-run.ts';
 import { NEEDS_TIMEOUT } from './properties.ts';

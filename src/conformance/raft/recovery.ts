@@ -3,7 +3,8 @@
 import type { FailedEnding, RandomStream } from '../../../model-check/internal.ts';
 import { formatCount } from '../../support/words.ts';
 import type { RaftServerState } from '../programs/server-state.ts';
-import { type Endings, findUnansweredRead, RECOVERS, withDoubt } from '../servers/recovery.ts';
+import { type Endings, RECOVERS, withDoubt } from '../servers/recovery.ts';
+import { findUnansweredRead } from '../servers/unanswered-read.ts';
 import {
   type Cluster,
   type ExternalServerEvent,
