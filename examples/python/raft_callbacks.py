@@ -30,7 +30,8 @@ class Wrapper:
         self.node.on_message(message)
 
     def state(self):
-        return {**self.node.state, "timers": sorted(self.timers.keys() - {"election"})}
+        timers = sorted(self.timers.keys() - {"election"})
+        return {**self.node.state, "timers": timers, "electionArmed": "election" in self.timers}
 
     def stop(self):
         pass
