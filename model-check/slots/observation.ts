@@ -238,15 +238,23 @@ class BranchHandle extends Handle {
   }
 }
 
+interface Loan {
+  readonly draft: Draft<unknown>;
+  /** Whether the draft is known to be as it was made. */
+  isClean: boolean;
+}
+
 class SlotHandle extends Handle {
   private readonly slot: Slot;
   private readonly field: number;
   /** Null if the slot holds the state before or after a step, since a question knows only one field. */
   private readonly list: LazyList | null;
   private opened: 'no' | 'whole' | 'lazily' = 'no';
-  /** The writable copy of the value that was read last. It is lent again until a run writes to it. */
-  private draft: Draft<unknown> | undefined;
-  private isDraftClean = false;
+  /**
+   * The writable copy of the value that was read last, for each order of keys, since a function and its twin take turns.
+   * A copy is lent again until a run writes to it.
+   */
+  private readonly loans: (Loan | undefined)[] = [undefined, undefined];
 
   constructor(slot: Slot, run: Observation, offset: number, parent: BranchHandle | undefined) {
     super(run, parent);
@@ -279,15 +287,15 @@ class SlotHandle extends Handle {
   }
 
   private lend(value: object, isReversed: boolean): unknown {
-    const { draft } = this;
-    const fits = draft?.original === value && draft.isReversed === isReversed;
-    if (!fits || !(this.isDraftClean || draft.isPristine())) this.draft = new Draft(value, isReversed);
-    this.isDraftClean = false;
-    return this.draft!.value;
+    const last = this.loans[Number(isReversed)];
+    const fits = last?.draft.original === value && (last.isClean || last.draft.isPristine());
+    const draft = fits ? last.draft : new Draft(value, isReversed);
+    this.loans[Number(isReversed)] = { draft, isClean: false };
+    return draft.value;
   }
 
   collect(value: unknown): void {
-    const { run, slot, draft, list } = this;
+    const { run, slot, list } = this;
     const opened = this.stamp === run.stamp ? this.opened : 'no';
     if (opened === 'lazily' && value === list!.proxy) {
       list!.collect();
@@ -296,9 +304,10 @@ class SlotHandle extends Handle {
     const oldId = run.vector[this.field]!;
     const old = slot.values.values[oldId];
     if (opened === 'whole' && value === old) return;
-    if (opened === 'whole' && draft !== undefined && draft.original === old && value === draft.value) {
-      this.isDraftClean = !draft.validateWrites();
-      if (this.isDraftClean) return;
+    const loan = this.loans[Number(run.access!.isReversed)];
+    if (opened === 'whole' && loan && loan.draft.original === old && value === loan.draft.value) {
+      loan.isClean = !loan.draft.validateWrites();
+      if (loan.isClean) return;
     } else if (typeof value === 'object' && value !== null) {
       assertSurvivesCopy(value);
       if (opened === 'whole' && isSameJson(value, old)) return;
