@@ -8,7 +8,7 @@ import {
   type Trace,
   WELL_BEHAVED_PROPERTY,
 } from '../../conformance/index.ts';
-import { withWrongMutantResponses } from '../../conformance/mutant-causes.ts';
+import { findMutantCause } from '../../conformance/mutant-causes.ts';
 import { formatCounterexampleLines } from '../../report/counterexample.ts';
 import { formatCause } from '../../report/print.ts';
 import {
@@ -77,7 +77,7 @@ export async function runReplay(file: string, options: Record<string, unknown>):
 
   const result = toReplayResult(replay, report.counterexample.steps.length);
   const summary = formatReplaySummary(result, `the current ${subject}`, report.counterexample.property);
-  const guiltyAnswers = await findCause(report, replay, /* hasPrograms */ given.length > 0);
+  const guiltyAnswers = findCause(report, replay, /* hasPrograms */ given.length > 0);
   const conclusion = [...formatCause({ guiltyAnswers }), summary];
   if (run.json) printJson({ ...result, ...(trace && { trace }) });
   else if (trace)
@@ -148,17 +148,16 @@ function toRecipe({ system, configuration, mutant, restricted }: ReportedSystem)
 }
 
 /** Returns the wrong responses behind the replayed run, if the saved check has named some. */
-async function findCause(
+function findCause(
   saved: ReplayableReport,
   { replayed: counterexample, system }: Replay,
   hasPrograms: boolean,
-): Promise<Report['guiltyAnswers']> {
+): Report['guiltyAnswers'] {
   if (!counterexample || !saved.guiltyAnswers) return undefined;
   // Programs that have changed since the check may fail for another reason.
   if (hasPrograms)
     return isSameJson(counterexample.steps, saved.counterexample.steps) ? saved.guiltyAnswers : undefined;
-  const replayed = { ...saved, counterexample, guiltyAnswers: undefined };
-  return (await withWrongMutantResponses(replayed, system, toRecipe(saved))).guiltyAnswers;
+  return findMutantCause({ ...saved, counterexample }, system, toRecipe(saved));
 }
 
 /** Opens a confirmed counterexample in the browser, and serves the page until Ctrl-C. */
