@@ -12,7 +12,7 @@ import type {
   WalkedKind,
 } from '../programs/kind.ts';
 import { warnOfNoRestart } from '../programs/no-restart.ts';
-import { type ScopePart, withRemarks } from '../programs/plan/scope.ts';
+import { describeLeftOut, withRemarks } from '../programs/plan/scope.ts';
 import type { Skipped } from '../programs/skipped.ts';
 import { withWalkWarnings } from '../programs/walks.ts';
 import { walkWithinBounds } from '../raft/bounded-walks.ts';
@@ -120,8 +120,7 @@ export function searchRaftServers(subject: RaftServers): SearchedKind {
   const possible = planned.filter(({ scenario }) => hasProgramsFor(subject, scenario));
   const walks = configuration ? [] : scaleWalks(possible, sampling.walks);
   const count = configuration ? defaults.length : defaults.length - scenarios.length;
-  const leftOut: ScopePart[] =
-    count > 0 ? [{ kind: 'left-out', count, cause: configuration ? 'own-bounds' : 'single-actors' }] : [];
+  const leftOut = describeLeftOut(count, /* hasSingleActors */ !configuration);
   return {
     method: 'search',
     properties: listProperties(walks.map(({ scenario }) => withOwnOptions(subject, scenario))),

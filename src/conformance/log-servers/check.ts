@@ -6,7 +6,7 @@ import { InputError } from '../../support/input-error.ts';
 import { formatCount, formatList } from '../../support/words.ts';
 import type { SamplePlan } from '../programs/kind.ts';
 import type { SampleResult } from '../programs/plan/report.ts';
-import { notChecked, withRemarks } from '../programs/plan/scope.ts';
+import { notChecked, remark, withRemarks } from '../programs/plan/scope.ts';
 import { describeSkipped } from '../programs/skipped.ts';
 import { WELL_BEHAVED } from '../programs/well-behaved.ts';
 import { ANSWERS_READ, FRESH_READS } from '../servers/reads.ts';
@@ -81,12 +81,8 @@ export function planLogSample(
         scope: [
           describeWalks(result),
           ...describeSkipped(programs.skipped).map(notChecked),
-          {
-            kind: 'remark',
-            heading: 'notChecked',
-            text: `${hasReads ? '' : 'reads and '}changes of membership`,
-          },
-          { kind: 'remark', heading: 'notChecked', text: 'commands at a server that reports leads: false' },
+          remark('notChecked', `${hasReads ? '' : 'reads and '}changes of membership`),
+          remark('notChecked', 'commands at a server that reports leads: false'),
           UNSEEN_SERVICE,
         ],
         warnings: (sample.namedWarnings ?? []) as Warning[],

@@ -5,7 +5,7 @@ import { uniqueBy } from '../../support/collections.ts';
 import { InputError, previewValue } from '../../support/input-error.ts';
 import { inputKey, type LocalState } from '../programs/local-state.ts';
 import type { StartedProgram } from '../programs/no-restart.ts';
-import type { ScopePart } from '../programs/plan/scope.ts';
+import { assumed, type ScopePart } from '../programs/plan/scope.ts';
 import type { ExternalRole, ProgramOptions } from '../programs/role.ts';
 import type { RaftServerState } from '../programs/server-state.ts';
 import { nameServerOption } from '../servers/assignment.ts';
@@ -100,7 +100,7 @@ export function describeIgnoredTerms(roles: readonly ExternalRole[]): ScopePart[
   );
   const text =
     'clients can wait for a leader that stays leader after a response of a later term, which is safe';
-  return isIgnored ? [{ kind: 'remark', heading: 'assumed', text, line: `assumed: ${text}` }] : [];
+  return isIgnored ? [assumed(text)] : [];
 }
 
 /** The number of states of each leader in which a response of a past term is tried. */

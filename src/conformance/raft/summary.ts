@@ -6,7 +6,7 @@ import { sumOf } from '../../support/collections.ts';
 import { formatInteger } from '../../support/words.ts';
 import type { OpaqueSystem } from '../programs/local-state.ts';
 import type { StartedProgram } from '../programs/no-restart.ts';
-import type { ScopePart, SearchScope } from '../programs/plan/scope.ts';
+import { remark, type ScopePart, type SearchScope } from '../programs/plan/scope.ts';
 import type { HelloResponse } from '../programs/protocol.ts';
 import type { ExternalRole } from '../programs/role.ts';
 import { describeSkipped } from '../programs/skipped.ts';
@@ -51,6 +51,9 @@ export function describeSearch(
   };
 }
 
+const UNFIRED_TIMERS = remark('notChecked', 'timers other than the election timeout');
+const ANNOUNCED_QUORUMS = remark('assumed', 'the quorums that the servers announce');
+
 /** Returns the limits that the lines of the scenarios' systems state in full. */
 export function listRemarks(
   scenarios: readonly ServerScenario[],
@@ -58,18 +61,14 @@ export function listRemarks(
 ): ScopePart[] {
   const lostKinds = new Set(scenarios.flatMap(listLostKinds).map(({ name }) => name));
   const searchers = scenarios.length > 1 ? 'some searches never deliver' : 'the search never delivers';
-  const remarks = {
-    searched: lostKinds.size > 0 ? [`except that ${searchers} ${[...lostKinds].join('; ')}`] : [],
-    notChecked: [
-      ...(roles.some(({ hello }) => hello.timers) ? [] : ['timers other than the election timeout']),
-      UNSENT_EVENTS,
-      ...describeSkipped(scenarios[0]?.skipped),
-    ],
-    assumed: roles.some(({ hello }) => hello.quorums) ? ['the quorums that the servers announce'] : [],
-  };
-  return (['searched', 'notChecked', 'assumed'] as const).flatMap((heading) =>
-    remarks[heading].map((text): ScopePart => ({ kind: 'remark', heading, text })),
-  );
+  return [
+    ...(lostKinds.size > 0
+      ? [remark('searched', `except that ${searchers} ${[...lostKinds].join('; ')}`)]
+      : []),
+    ...(roles.some(({ hello }) => hello.timers) ? [] : [UNFIRED_TIMERS]),
+    ...[UNSENT_EVENTS, ...describeSkipped(scenarios[0]?.skipped)].map((text) => remark('notChecked', text)),
+    ...(roles.some(({ hello }) => hello.quorums) ? [ANNOUNCED_QUORUMS] : []),
+  ];
 }
 
 /** Returns the report of one search, with the totals and the coverage of all searches. */

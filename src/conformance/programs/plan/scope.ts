@@ -47,15 +47,6 @@ type AnyScopePart =
   | WalkScope
   | ({ readonly kind: 'large-runs'; readonly seed: number } & LargeRuns)
   | ({ readonly kind: 'server-runs' } & LargeRuns)
-  | {
-      readonly kind: 'lacks';
-      readonly role: string;
-      readonly lacks: readonly string[];
-      readonly failsOn: readonly string[];
-    }
-  | { readonly kind: 'quick' }
-  /** Default configurations that the user's options rule out. */
-  | { readonly kind: 'left-out'; readonly count: number; readonly cause: 'own-bounds' | 'single-actors' }
   | { readonly kind: 'same-under-labels'; readonly calls: number; readonly labels: readonly string[] }
   | {
       readonly kind: 'differs-under-labels';
@@ -64,28 +55,34 @@ type AnyScopePart =
       /** The verdict of the searches under those labels. */
       readonly verdict: Report['verdict'];
     }
-  | { readonly kind: 'labels-not-tried'; readonly labels: readonly string[] }
-  /** A phrase that only one kind of check has, and the line for `covers` unless the system has supplied it. */
-  | {
-      readonly kind: 'remark';
-      readonly heading: keyof Summary;
-      readonly text: string;
-      readonly line?: string;
-    };
+  | Remark;
 
-export const notChecked = (text: string): ScopePart => ({
+/** A phrase of the summary that nothing adds up or decides on. */
+interface Remark {
+  readonly kind: 'remark';
+  readonly heading: keyof Summary;
+  readonly text: string;
+  readonly line: string | undefined;
+}
+
+/** @param line the line for `covers`, unless the system has supplied it */
+export const remark = (heading: keyof Summary, text: string, line?: string): ScopePart => ({
   kind: 'remark',
-  heading: 'notChecked',
+  heading,
   text,
-  line: `not checked: ${text}`,
+  line,
 });
 
-const CAUSES = {
-  'own-bounds': 'you gave bounds of your own',
-  'single-actors': 'programs are assigned to single actors',
-};
+export const notChecked = (text: string): ScopePart => remark('notChecked', text, `not checked: ${text}`);
 
-const LACKS = 'does not seem to implement';
+export const assumed = (text: string): ScopePart => remark('assumed', text, `assumed: ${text}`);
+
+/** Counts the default configurations that the user's options rule out. */
+export function describeLeftOut(count: number, hasSingleActors: boolean): ScopePart[] {
+  const cause = hasSingleActors ? 'programs are assigned to single actors' : 'you gave bounds of your own';
+  const text = `${formatCount(count, 'configuration')} of the default check, because ${cause}`;
+  return count > 0 ? [notChecked(text)] : [];
+}
 
 const LABEL_VERDICTS = {
   holds: 'with other rounds, values or names, a response differs but violates nothing',
@@ -97,12 +94,9 @@ const selectKind = <Kind extends ScopePart['kind']>(scope: readonly ScopePart[],
   scope.filter((part): part is Extract<ScopePart, { kind: Kind }> => part.kind === kind);
 
 /** Returns the heading and the phrase of the summary, and the line of `covers`. Searches and walks are added up. */
-function describePart(part: Exclude<ScopePart, SearchScope | WalkScope>): [keyof Summary, string, string?] {
-  const asNotChecked = (text: string): [keyof Summary, string, string] => [
-    'notChecked',
-    text,
-    `not checked: ${text}`,
-  ];
+function describePart(
+  part: Exclude<ScopePart, SearchScope | WalkScope>,
+): [keyof Summary, string, (string | undefined)?] {
   switch (part.kind) {
     case 'large-runs': {
       const { runs, seed, acceptors, rounds, slots, features } = part;
@@ -125,24 +119,6 @@ function describePart(part: Exclude<ScopePart, SearchScope | WalkScope>): [keyof
       const text = `${formatCount(part.runs, 'random walk')} of roles that are wired as servers, with up to ${formatCount(part.slots, 'slot')}${outage}`;
       return ['sampled', text, `only sampled: ${text}`];
     }
-    case 'lacks': {
-      const features = part.lacks.map((name) =>
-        part.failsOn.includes(name) ? `${name} (it fails on them)` : name,
-      );
-      return [
-        'notChecked',
-        `${formatList(features)}, which the ${part.role} ${LACKS}`,
-        `not checked, because the ${part.role} ${LACKS} them: ${features.join(', ')}`,
-      ];
-    }
-    case 'quick':
-      return asNotChecked(
-        'further configurations and most random walks, which many mistakes need, because of --quick',
-      );
-    case 'left-out':
-      return asNotChecked(
-        `${formatCount(part.count, 'configuration')} of the default check, because ${CAUSES[part.cause]}`,
-      );
     case 'same-under-labels': {
       const calls = formatCount(part.calls, 'call');
       const line = `${calls} gave the same responses with other rounds, values and names: ${part.labels.join(', ')}`;
@@ -152,14 +128,8 @@ function describePart(part: Exclude<ScopePart, SearchScope | WalkScope>): [keyof
       const line = `${LABEL_VERDICTS[part.verdict]}: ${part.difference}`;
       return [part.verdict === 'incomplete' ? 'notChecked' : 'sampled', line, line];
     }
-    case 'labels-not-tried':
-      return [
-        'notChecked',
-        `${formatList(part.labels)}, which the program could not be led to use`,
-        `not checked, because the program could not be led to use them: ${part.labels.join(', ')}`,
-      ];
     case 'remark':
-      return part.line === undefined ? [part.heading, part.text] : [part.heading, part.text, part.line];
+      return [part.heading, part.text, part.line];
   }
 }
 
