@@ -10,9 +10,7 @@ import {
   majorities,
   type PaxosConfiguration,
   type Proposal,
-  paxosRoles,
 } from '../../../../spec/index.ts';
-import { actorOf } from '../../../../spec/role.ts';
 import {
   ACCEPTOR_NAMES,
   AWKWARD_VALUES,
@@ -22,14 +20,13 @@ import {
   PROPOSER_NAMES,
 } from '../../../../spec/verification/random/choices.ts';
 import type { PaxosInput } from '../../programs/local-state.ts';
-import type { Self } from '../../programs/protocol.ts';
-import { computeResponse, type MealyMachine, type PaxosActor } from './machine.ts';
+import { type BareMachine, createMachine, type MealyMachine } from './machine.ts';
 
 /** The inputs of the vectors in one file. */
 export interface LargeSample {
   /** The end of the file's name, such as `large-5` for five acceptors. */
   readonly label: string;
-  readonly machine: Pick<MealyMachine, 'self' | 'initial' | 'take'>;
+  readonly machine: BareMachine;
   readonly inputs: readonly (readonly PaxosInput[])[];
 }
 
@@ -76,18 +73,14 @@ export function createLargeSamples(
       // The first file has a distinguished learner, and the learners of the other files hear from one.
       const context = { ...self, quorums, announcesTo: setIndex === 0 ? [OTHER_LEARNER] : [] };
       const inputs = sample((choose) => chooseVotes(choose, self.id, acceptors, setIndex > 0));
-      return { label, machine: createMachine(context, actorOf(paxosRoles.learner, context)), inputs };
+      return { label, machine: createMachine(context), inputs };
     }
     const context = { role: 'proposer' as const, id: self.id, acceptors, quorums };
     const inputs = sample((choose, index) =>
       choosePromises(choose, LAST_REPORTS[index]!, self.id, acceptors, nacks),
     );
-    return { label, machine: createMachine(context, actorOf(paxosRoles.proposer, context)), inputs };
+    return { label, machine: createMachine(context), inputs };
   });
-}
-
-function createMachine(self: Self, actor: PaxosActor): LargeSample['machine'] {
-  return { self, initial: actor.initial, take: (state, input) => computeResponse(actor, state, input) };
 }
 
 const receive = (message: Message): PaxosInput => ({ type: 'receive', message });

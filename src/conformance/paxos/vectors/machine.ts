@@ -9,8 +9,10 @@ import {
   type PaxosConfiguration,
   type PaxosSystem,
   paxos,
+  paxosRoles,
   topologyOf,
 } from '../../../../spec/index.ts';
+import { actorOf } from '../../../../spec/role.ts';
 import type { PaxosInput } from '../../programs/local-state.ts';
 import type { Self } from '../../programs/protocol.ts';
 import { collectReachableCalls } from '../../programs/reachable-calls.ts';
@@ -41,6 +43,19 @@ export async function buildMealyMachines(configuration: PaxosConfiguration): Pro
     const calls = callsByActor.get(self.id) ?? [];
     return { self, initial: actor.initial, take: memoizeResponses(actor), reachableCalls: calls };
   });
+}
+
+/** An actor without its reachable calls. */
+export type BareMachine = Omit<MealyMachine, 'reachableCalls'>;
+
+/** Returns the machine of Synod's role for an identity. That role sends no nacks. */
+export function createMachine(self: Self): BareMachine {
+  const actor = actorOf(paxosRoles[self.role as 'acceptor'], {
+    tells: [],
+    ...self,
+    nacks: false,
+  }) as PaxosActor;
+  return { self, initial: actor.initial, take: (state, input) => computeResponse(actor, state, input) };
 }
 
 /** Returns a function that computes the responses of one actor, and caches them. */

@@ -55,21 +55,14 @@ const MAX_STATE_PAIRS = 500;
  */
 export function generateVectorSuite(original: MealyMachine): VectorSuite {
   const machine = { ...original, take: cacheByIdentity(original.take) };
-  const { self, initial, take, reachableCalls: calls } = machine;
+  const { self, initial, reachableCalls: calls } = machine;
   const alphabet = removeDuplicates(calls.map(({ input }) => input));
   const states = removeDuplicates(calls.map(({ state }) => state));
-  const expectedStepsFrom = (startState: unknown, inputs: readonly PaxosInput[]) =>
-    computeExpectedSteps({ self, take }, startState, inputs);
-
-  const characterizingSet = findCharacterizingSet(states, alphabet, take, (state, inputs) =>
-    expectedStepsFrom(state, inputs)
-      .map(({ send }) => canonicalSet(send))
-      .join('|'),
-  );
+  const characterizingSet = findCharacterizingSet(machine, states, alphabet);
   // Only acceptors have optional messages.
   const suffixes =
     self.role === 'acceptor'
-      ? [...characterizingSet, ...findExtraSuffixes(states, alphabet, characterizingSet, expectedStepsFrom)]
+      ? [...characterizingSet, ...findExtraSuffixes(machine, states, alphabet, characterizingSet)]
       : characterizingSet;
 
   const selectSuffixes = createSuffixSelector(machine, states, alphabet, suffixes);
@@ -79,7 +72,7 @@ export function generateVectorSuite(original: MealyMachine): VectorSuite {
   return {
     vectors: removeRedundantTests(tests).map(({ leadingSteps, inputs }) => ({
       reached: leadingSteps,
-      steps: expectedStepsFrom(initial, inputs),
+      steps: computeExpectedSteps(machine, initial, inputs),
     })),
     stateCount: states.length,
     callCount: calls.length,
@@ -130,14 +123,10 @@ function createSuffixSelector(
   suffixes: readonly PaxosInput[][],
 ): (path: readonly PaxosInput[]) => PaxosInput[][] {
   const { initial, take } = machine;
-  const outputKey = (state: unknown, inputs: readonly PaxosInput[]) =>
-    computeExpectedSteps(machine, state, inputs)
-      .map(({ send }) => canonicalSet(send))
-      .join('|');
   const outputsBySuffix = new Map<string, string[]>();
   const listOutputs = (suffix: readonly PaxosInput[]) =>
     outputsBySuffix.getOrInsertComputed(canonical(suffix), () =>
-      states.map((state) => outputKey(state, suffix)),
+      states.map((state) => outputKey(machine, state, suffix)),
     );
 
   // Without a limit, a search that cannot succeed would let a proposer start hundreds of ballots.
@@ -151,7 +140,7 @@ function createSuffixSelector(
 
     const state = path.reduce((before, input) => take(before, input).state, initial);
     const listDistinguished = (suffix: readonly PaxosInput[]) => {
-      const [expected, outputs] = [outputKey(state, suffix), listOutputs(suffix)];
+      const [expected, outputs] = [outputKey(machine, state, suffix), listOutputs(suffix)];
       return states.filter((_, index) => outputs[index] !== expected);
     };
     const remaining = new Set(suffixes.flatMap(listDistinguished));
@@ -181,17 +170,20 @@ export function computeExpectedSteps(
   });
 }
 
+/** Returns a text that identifies the messages which a state sends for a sequence of inputs. */
+const outputKey = (machine: MealyMachine, state: unknown, inputs: readonly PaxosInput[]): string =>
+  computeExpectedSteps(machine, state, inputs)
+    .map(({ send }) => canonicalSet(send))
+    .join('|');
+
 /**
  * Finds a characterizing set by partition refinement. A block is a group of states that no suffix so far
  * distinguishes. Each iteration finds a suffix for two states of one block, and splits all blocks by it.
- *
- * @param outputKey returns a text that identifies the messages which a state sends for a sequence of inputs
  */
 function findCharacterizingSet(
+  machine: MealyMachine,
   states: readonly unknown[],
   alphabet: readonly PaxosInput[],
-  take: MealyMachine['take'],
-  outputKey: (state: unknown, inputs: readonly PaxosInput[]) => string,
 ): PaxosInput[][] {
   const suffixes: PaxosInput[][] = [];
   let pendingBlocks: (readonly unknown[])[] = [states];
@@ -201,7 +193,7 @@ function findCharacterizingSet(
     const pair = findPairToDistinguish(block, equivalentPairs);
     if (!pair) continue;
 
-    const suffix = findDistinguishingSequence(pair, alphabet, take);
+    const suffix = findDistinguishingSequence(pair, alphabet, machine.take);
     if (!suffix) {
       equivalentPairs.add(canonical(pair));
       pendingBlocks.push(block);
@@ -210,7 +202,7 @@ function findCharacterizingSet(
 
     suffixes.push(suffix);
     pendingBlocks = [...pendingBlocks, block].flatMap((blockToSplit) => [
-      ...Map.groupBy(blockToSplit, (state) => outputKey(state, suffix)).values(),
+      ...Map.groupBy(blockToSplit, (state) => outputKey(machine, state, suffix)).values(),
     ]);
   }
   // If all states are equivalent, the empty suffix ensures that each call still gets a vector.
@@ -224,15 +216,15 @@ function findCharacterizingSet(
  * at most two inputs is added, provided that one exists.
  */
 function findExtraSuffixes(
+  machine: MealyMachine,
   states: readonly unknown[],
   alphabet: readonly PaxosInput[],
   characterizingSet: readonly PaxosInput[][],
-  expectedStepsFrom: (state: unknown, inputs: readonly PaxosInput[]) => Vector['steps'],
 ): PaxosInput[][] {
   const extraSuffixes: PaxosInput[][] = [];
   const distinguishes = (rightState: unknown, wrongState: unknown) => (inputs: readonly PaxosInput[]) => {
-    const wrongSteps = expectedStepsFrom(wrongState, inputs);
-    return expectedStepsFrom(rightState, inputs).some(
+    const wrongSteps = computeExpectedSteps(machine, wrongState, inputs);
+    return computeExpectedSteps(machine, rightState, inputs).some(
       (step, index) => !isAsExpected(step, wrongSteps[index]?.send ?? []),
     );
   };
@@ -269,7 +261,7 @@ function findPairToDistinguish(
  * Finds a shortest sequence of inputs that distinguishes two states, by a breadth-first search over pairs of
  * states. Returns undefined if no such sequence is found within `MAX_STATE_PAIRS` pairs.
  */
-export function findDistinguishingSequence(
+function findDistinguishingSequence(
   pair: readonly [unknown, unknown],
   alphabet: readonly PaxosInput[],
   take: MealyMachine['take'],

@@ -3,10 +3,11 @@ import { createHash } from 'node:crypto';
 import { canonical } from '../../../../model-check/internal.ts';
 import type { PaxosConfiguration } from '../../../../spec/index.ts';
 import { uniqueBy } from '../../../support/collections.ts';
+import type { PaxosInput } from '../../programs/local-state.ts';
 import type { VectorLine, VectorManifest } from './format.ts';
 import { type ActorVectors, createRelabelledCopies } from './labels.ts';
 import { createLargeSamples, type LargeSample } from './large.ts';
-import { buildMealyMachines, type MealyMachine } from './machine.ts';
+import { type BareMachine, buildMealyMachines, type MealyMachine } from './machine.ts';
 import { computeExpectedSteps, generateVectorSuite, type Vector } from './suite.ts';
 
 /**
@@ -57,13 +58,8 @@ export async function generateVectorFiles(
   }
   for (const machine of uniqueBy(machines, ({ self }) => self.role))
     for (const sample of createLargeSamples(machine, configuration)) {
-      const { self, initial } = sample.machine;
-      const lines = sample.inputs.map((inputs) =>
-        toVectorLine({
-          reached: inputs.length,
-          steps: computeExpectedSteps(sample.machine, initial, inputs),
-        }),
-      );
+      const { self } = sample.machine;
+      const lines = sample.inputs.map((inputs) => recordVectorLine(sample.machine, inputs));
       addFile(`${nameOf(machine)}-${sample.label}`, { self, lines }, countCalls(sample));
     }
 
@@ -93,11 +89,15 @@ function countCalls({ machine, inputs }: LargeSample): Counts {
   return { states: states.size, questions: calls.size, suffixes: 0 };
 }
 
+/** Returns the vector of a machine's responses to some inputs. It has no suffix. */
+export const recordVectorLine = (machine: BareMachine, inputs: readonly PaxosInput[]): VectorLine =>
+  toVectorLine({ reached: inputs.length, steps: computeExpectedSteps(machine, machine.initial, inputs) });
+
 /**
  * Converts a vector to the published format. `reached` counts the steps before the suffix, `send` has the
  * expected messages, and `may` the optional ones.
  */
-export function toVectorLine({ reached, steps }: Vector): VectorLine {
+function toVectorLine({ reached, steps }: Vector): VectorLine {
   return {
     reached,
     steps: steps.map(({ input, send, may }) =>

@@ -2,7 +2,6 @@
 import { type Counterexample, isSameJson, type Report } from '../../../../model-check/internal.ts';
 import { paxosRoles, type Replicated } from '../../../../spec/index.ts';
 import { changesIn, type Membership } from '../../../../spec/multi-paxos/reconfiguration.ts';
-import { actorOf } from '../../../../spec/role.ts';
 import { eventToInput, type OpaqueSystem, type PaxosInput } from '../../programs/local-state.ts';
 import type { Self } from '../../programs/protocol.ts';
 import type { ExternalRole } from '../../programs/role.ts';
@@ -12,9 +11,8 @@ import { TIMER_ADVICE } from '../../programs/timer-advice.ts';
 import { WELL_BEHAVED_PROPERTY } from '../../programs/well-behaved.ts';
 import type { Labels } from '../setup/labels.ts';
 import type { Setup } from '../setup/setup.ts';
-import { computeResponse, type MealyMachine, type PaxosActor } from '../vectors/machine.ts';
-import { computeExpectedSteps } from '../vectors/suite.ts';
-import { toVectorLine } from '../vectors/write.ts';
+import { computeResponse, createMachine, type PaxosActor } from '../vectors/machine.ts';
+import { recordVectorLine } from '../vectors/write.ts';
 import { Judge } from './judge.ts';
 import { Ledger } from './ledger.ts';
 import { hasOnlyExtraRecipients, listMisaddressedProposals } from './misaddressed.ts';
@@ -83,17 +81,8 @@ function buildVector(self: Self, events: readonly RunEvent[]): unknown {
     for (const event of events) take(event);
     return vector;
   }
-  const ours = actorOf(paxosRoles[self.role as 'acceptor'], {
-    tells: [],
-    ...self,
-    nacks: false,
-  }) as PaxosActor;
-  const steps = computeExpectedSteps(
-    { self: self as MealyMachine['self'], take: (state, input) => computeResponse(ours, state, input) },
-    ours.initial,
-    events.map((event) => eventToInput(event as never) as PaxosInput),
-  );
-  return toVectorLine({ reached: steps.length, steps });
+  const inputs = events.map((event) => eventToInput(event as never) as PaxosInput);
+  return recordVectorLine(createMachine(self), inputs);
 }
 
 /** Lets the judge observe the run of a search. The report lacks logs and repeated messages, so the actors take the steps again. */

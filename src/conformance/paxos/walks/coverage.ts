@@ -8,11 +8,34 @@ import { FEATURE_BY_INPUT } from './features.ts';
 import type { PortRun } from './run.ts';
 import { listReceived, listSent, type Step } from './step.ts';
 
-export const NO_RUNS: LargeRuns = { runs: 0, acceptors: [], rounds: 0, slots: 0, features: [] };
+const NO_RUNS: LargeRuns = { runs: 0, acceptors: [], rounds: 0, slots: 0, features: [] };
+
+export class Coverage {
+  reached = NO_RUNS;
+  onServers = NO_RUNS;
+  /** The walks in which a change has come into force, and its acceptors have chosen a value. */
+  withChanges = NO_RUNS;
+  /** The number of walks that have had spare acceptors. */
+  walksWithSpares = 0;
+  /** The names of the properties that have had something to judge. */
+  readonly exercised = new Set<string>();
+  hasUnsafeAsk = false;
+
+  add(run: PortRun): void {
+    const { ledger } = run;
+    if (ledger.membership.changesAfter) {
+      this.walksWithSpares += 1;
+      if (ledger.membersAt(ledger.chosenUpTo).since > 0) this.withChanges = withRun(this.withChanges, run);
+    } else if (run.settings.cluster.hasServers) this.onServers = withRun(this.onServers, run);
+    else this.reached = withRun(this.reached, run);
+    for (const name of listExercised(run)) this.exercised.add(name);
+    this.hasUnsafeAsk ||= hasUnsafeAsk(run);
+  }
+}
 
 const testsProgress = (run: PortRun) => run.recovery !== undefined && run.isSelected(PROGRESS_PROPERTY);
 
-export function withRun(reached: LargeRuns, run: PortRun): LargeRuns {
+function withRun(reached: LargeRuns, run: PortRun): LargeRuns {
   const { steps, ledger, settings } = run;
   const { cluster, programs } = settings;
   const own = steps.filter(({ actor, event }) => programs.has(actor) && !run.lacksTimer(actor, event));
@@ -38,7 +61,7 @@ export function withRun(reached: LargeRuns, run: PortRun): LargeRuns {
 }
 
 /** Returns whether a replica's `ask` would have made its leader skip a slot that the replica lacks. */
-export function hasUnsafeAsk({ steps, settings: { cluster } }: PortRun): boolean {
+function hasUnsafeAsk({ steps, settings: { cluster } }: PortRun): boolean {
   return steps.some(({ send, log }) =>
     selectByType(send, 'ask').some(
       ({ after, to }) => after > (log?.applied ?? 0) && to.some((id) => cluster.proposers.includes(id)),
@@ -47,7 +70,7 @@ export function hasUnsafeAsk({ steps, settings: { cluster } }: PortRun): boolean
 }
 
 /** Returns the properties that have had something to judge in a run. The duty of one role needs a program in that role. */
-export function listExercised(run: PortRun): string[] {
+function listExercised(run: PortRun): string[] {
   const {
     steps,
     ledger,

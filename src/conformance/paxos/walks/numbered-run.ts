@@ -14,7 +14,14 @@ import { findLimits } from '../setup/input-limits.ts';
 import { createLabelSets, relabel } from '../setup/labels.ts';
 import { AWKWARD_PARTS, AWKWARD_TEXTS } from './awkward.ts';
 import { ChangeMoves, TEXT_OF_A_CHANGE } from './change-moves.ts';
-import { type Cluster, type ClusterOptions, chooseCluster, chooseConnected, toCluster } from './cluster.ts';
+import {
+  type Cluster,
+  type ClusterOptions,
+  chooseCluster,
+  chooseConnected,
+  type FixedBounds,
+  toCluster,
+} from './cluster.ts';
 import { PROGRESS_PROPERTY } from './exchange.ts';
 import { type StartBudget, withFewerSteps } from './fewer-steps.ts';
 import { Moves, STAGED_RUNS, type StagedRun } from './moves.ts';
@@ -95,7 +102,7 @@ export class NumberedRun {
   }
 
   play(players: Players, moves = this.moves, settings = this.settings): Promise<Played> {
-    return execute(players, settings, this.connected, (run) => this.takeFaults(run, moves));
+    return execute(players, settings, (run) => this.takeFaults(run, moves), this.connected);
   }
 
   playWithoutRecovery(players: Players): void {
@@ -233,16 +240,31 @@ export function settle(
   };
 }
 
-/** @param connected the actors that must make progress after the faults, or undefined if the run ends with them */
-async function execute(
+/** Returns the settings of a run that draws nothing, in the cluster that has the given bounds unless the user fixes others. */
+export function settleWithoutChoices(options: RunOptions, defaults: FixedBounds): RunSettings {
+  const cluster = chooseCluster(new Choices([]), { ...options, fixed: { ...defaults, ...options.fixed } });
+  return {
+    ...settle(cluster, options.assignPrograms(cluster), /* labelSet */ undefined),
+    properties: options.properties,
+    hasCrashes: options.fixed.crashes !== 0,
+    hasNacks: options.fixed.nacks !== false,
+  };
+}
+
+/**
+ * Takes a new run up to its end or its first violation.
+ *
+ * @param connected the actors that must make progress after the steps, or undefined if the run ends with them
+ */
+export async function execute(
   players: Players,
   settings: RunSettings,
-  connected: readonly string[] | undefined,
-  takeFaults: (run: PortRun) => void | Promise<void>,
+  takeSteps: (run: PortRun) => void | Promise<void>,
+  connected?: readonly string[],
 ): Promise<Played> {
   const run = new PortRun(settings, players);
   try {
-    await takeFaults(run);
+    await takeSteps(run);
     const testsProgress = run.isSelected(PROGRESS_PROPERTY) && !run.ledger.membership.changesAfter;
     if (connected && testsProgress) await recover(run, connected);
     return { run };
@@ -257,7 +279,7 @@ export const replaySteps = (
   settings: RunSettings,
   steps: readonly Step[],
   connected: readonly string[] | undefined,
-): Promise<Played> => execute(players, settings, connected, (run) => repeatSteps(run, steps));
+): Promise<Played> => execute(players, settings, (run) => repeatSteps(run, steps), connected);
 
 /** Takes the steps of a failure again, or some of them. */
 export const replayFailure = (

@@ -3,11 +3,10 @@
  * takes the place of another, and must catch up. At last, all servers restart.
  */
 import { Choices } from '../../../../spec/verification/random/choices.ts';
-import { chooseCluster, listSurvivors } from './cluster.ts';
-import { type Played, type RunOptions, settle } from './numbered-run.ts';
+import { listSurvivors } from './cluster.ts';
+import { execute, type Played, type RunOptions, settleWithoutChoices } from './numbered-run.ts';
 import type { Players } from './players.ts';
 import { recover } from './recovery.ts';
-import { PortRun, Violation } from './run.ts';
 
 export interface Outage {
   /** The indexes of the server that leads, of the one that is down first, and of the one that is down afterwards. */
@@ -37,28 +36,19 @@ export async function playOutage(
   options: RunOptions,
   { order: [leader, behind, other], window, slots, changesLeader }: Outage,
 ): Promise<Played> {
-  const choose = new Choices([]);
-  const cluster = chooseCluster(choose, { ...options, fixed: { window, ...options.fixed } });
-  const settings = {
-    ...settle(cluster, options.assignPrograms(cluster), /* labelSet */ undefined),
-    properties: options.properties,
-    hasCrashes: options.fixed.crashes !== 0,
-    hasNacks: options.fixed.nacks ?? true,
-  };
-  const run = new PortRun(settings, players);
-  const serve = (leading: number, down: number) =>
-    recover(run, listSurvivors(choose, cluster, leading, down));
+  const settings = settleWithoutChoices(options, { window });
+  const { cluster } = settings;
   const successor = changesLeader && behind < cluster.proposers.length ? behind : leader;
   // A new leader proposes the whole log again, which would spare a program's replica the need to catch up.
   const mustCatchUp = cluster.learners.some((id) => settings.programs.has(id));
-  try {
+  const { run, violation } = await execute(players, settings, async (run) => {
+    const serve = (leading: number, down: number) =>
+      recover(run, listSurvivors(new Choices([]), cluster, leading, down));
     for (let left = slots; left > 0 && run.ledger.chosenUpTo < slots; left--) await serve(leader, behind);
     await serve(mustCatchUp ? leader : successor, other);
     for (const { id } of cluster.selves) run.actors.get(id)?.crash();
     await serve(mustCatchUp ? successor : leader, other);
-    return { run };
-  } catch (error) {
-    if (!(error instanceof Violation)) throw error;
-    return error.finding || run.isSelected(error.breach.property) ? { run, violation: error } : { run };
-  }
+  });
+  const counts = violation && (violation.finding || run.isSelected(violation.breach.property));
+  return counts ? { run, violation } : { run };
 }

@@ -2,20 +2,26 @@
 import { Sampling, type Warning } from '../../../../model-check/internal.ts';
 import { numberedNames } from '../../../../spec/model/configuration.ts';
 import { withoutUndefined } from '../../../support/collections.ts';
-import type { LargeRuns } from '../../programs/plan/scope.ts';
 import type { ProgramsUnderTest } from '../../programs/plan/stage.ts';
 import type { InputLimits } from '../../programs/protocol.ts';
 import type { ConformanceStopReason } from '../../programs/stop-reason.ts';
 import { findAdvice } from '../setup/input-limits.ts';
 import { EQUAL_ROUNDS_SET } from '../setup/labels.ts';
-import { hasUnsafeAsk, listExercised, NO_RUNS, withRun } from './coverage.ts';
-import { type Failure, NumberedRun, type RunOptions, withoutInnocentRestarts } from './numbered-run.ts';
+import { Coverage } from './coverage.ts';
+import {
+  execute,
+  type Failure,
+  NumberedRun,
+  type RunOptions,
+  settleWithoutChoices,
+  withoutInnocentRestarts,
+} from './numbered-run.ts';
 import { LONG_OUTAGE, type Outage, playOutage, SHORT_OUTAGES } from './outage.ts';
 import { toStopReason } from './players.ts';
 import type { Processes } from './processes.ts';
 import { toCounterexample } from './report.ts';
 import type { PortRun } from './run.ts';
-import { listScripts, playScript, type Script } from './scripted-runs.ts';
+import { listScripts, type Script } from './scripted-runs.ts';
 
 /** Limits the work of Synod's own roles, if a program plays few actors. */
 const MAX_RUNS = 1200;
@@ -44,15 +50,7 @@ export interface Budget {
 
 export interface Sample {
   readonly seed: number;
-  readonly reached: LargeRuns;
-  readonly onServers: LargeRuns;
-  /** The walks in which a change has come into force, and its acceptors have chosen a value. */
-  readonly withChanges: LargeRuns;
-  /** The number of walks that have had spare acceptors. */
-  readonly walksWithSpares: number;
-  /** The names of the properties that have had something to judge. */
-  readonly exercised: ReadonlySet<string>;
-  readonly hasUnsafeAsk: boolean;
+  readonly coverage: Coverage;
   readonly failure?: Failure | undefined;
   readonly warnings?: readonly Warning[];
   readonly stopped: ConformanceStopReason | null;
@@ -94,12 +92,7 @@ export class Sampler {
   private readonly sampling: Sampling;
   /** The number of runs that the user has asked for, which replaces the budget of calls. */
   private readonly walks: number | undefined;
-  private readonly exercised = new Set<string>();
-  private reached = NO_RUNS;
-  private onServers = NO_RUNS;
-  private withChanges = NO_RUNS;
-  private walksWithSpares = 0;
-  private hasUnsafeAsk = false;
+  private readonly coverage = new Coverage();
   private failure: Failure | undefined;
 
   constructor(processes: Processes, { sampling, checkOptions }: ProgramsUnderTest<unknown>, budget: Budget) {
@@ -117,18 +110,8 @@ export class Sampler {
   /** @param skips whether every second run of servers lists a replica's leader among its peers */
   async take(options: RunOptions, skips: boolean): Promise<Sample> {
     const stopped = await this.takeRuns(options, skips).then(() => this.sampling.stopped, toStopReason);
-    const { sampling, reached, onServers, withChanges, exercised, hasUnsafeAsk, failure } = this;
-    return {
-      seed: sampling.options.seed,
-      reached,
-      onServers,
-      withChanges,
-      walksWithSpares: this.walksWithSpares,
-      exercised,
-      hasUnsafeAsk,
-      failure,
-      stopped: failure ? null : stopped,
-    };
+    const { sampling, coverage, failure } = this;
+    return { seed: sampling.options.seed, coverage, failure, stopped: failure ? null : stopped };
   }
 
   /** After a failure or a stop, the remaining phases do nothing. */
@@ -186,23 +169,12 @@ export class Sampler {
     return budget.hasLongOutage && !processes.isSerial && walks >= MIN_RUNS_WITH_LONG_OUTAGE;
   }
 
-  private record(run: PortRun): void {
-    const { ledger } = run;
-    if (ledger.membership.changesAfter) {
-      this.walksWithSpares += 1;
-      if (ledger.membersAt(ledger.chosenUpTo).since > 0) this.withChanges = withRun(this.withChanges, run);
-    } else if (run.settings.cluster.hasServers) this.onServers = withRun(this.onServers, run);
-    else this.reached = withRun(this.reached, run);
-    for (const name of listExercised(run)) this.exercised.add(name);
-    this.hasUnsafeAsk ||= hasUnsafeAsk(run);
-  }
-
   private async takeOutage(options: RunOptions, outage: Outage): Promise<void> {
     if (this.isOver || (await this.sampling.pause())) return;
     const { processes } = this;
     processes.activity = `${outage === LONG_OUTAGE ? 'long' : 'short'} run with one server down`;
     const { run, violation } = await playOutage(processes, options, outage);
-    this.record(run);
+    this.coverage.add(run);
     this.failure = violation && (await withoutInnocentRestarts(processes, { run, violation }));
   }
 
@@ -210,7 +182,8 @@ export class Sampler {
     if (this.isOver || (await this.sampling.pause())) return;
     const { processes } = this;
     processes.activity = 'scripted run';
-    const { run, violation } = playScript(processes, options, script);
+    const settings = settleWithoutChoices(options, { acceptors: script.acceptors });
+    const { run, violation } = await execute(processes, settings, script.play);
     const failure = violation && (await withoutInnocentRestarts(processes, { run, violation }));
     this.failure = failure && { ...failure, advice: violation?.finding && script.advice };
   }
@@ -236,7 +209,7 @@ export class Sampler {
         // The budget does not pay for the run with large numbers. That run may start hundreds of ballots, which would
         // leave a quick check few random walks.
         if (numbered.isBoundaryRun) processes.cost = cost;
-        this.record(run);
+        this.coverage.add(run);
         return {
           finished: { walk, length: run.steps.length, isDeadEnd: false, matches: [], firedRules: new Set() },
           shorten:

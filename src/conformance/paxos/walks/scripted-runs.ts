@@ -1,13 +1,10 @@
-/** Short runs that follow the random walks, so that even a quick check catches these common mistakes. */
-import { Choices } from '../../../../spec/verification/random/choices.ts';
 import { selectByType } from '../../../../spec/verification/random/run.ts';
 import { LOWEST_MAX_VALUE_BYTES } from '../../programs/protocol.ts';
 import { adviseToDeclare } from '../setup/input-limits.ts';
-import { chooseCluster, WRITERS } from './cluster.ts';
+import { WRITERS } from './cluster.ts';
 import { pendingCommandOf } from './moves.ts';
-import { type Played, type RunOptions, settle } from './numbered-run.ts';
-import type { Players } from './players.ts';
-import { PortRun, Violation } from './run.ts';
+import type { RunOptions } from './numbered-run.ts';
+import type { PortRun } from './run.ts';
 import { listSent } from './step.ts';
 
 export interface Script {
@@ -108,22 +105,4 @@ export function listScripts({ limits = {} }: RunOptions): Script[] {
     },
     ...(limits.noNulInValues ? [] : [valueWithNul]),
   ];
-}
-
-export function playScript(players: Players, options: RunOptions, { acceptors, play }: Script): Played {
-  const cluster = chooseCluster(new Choices([]), { ...options, fixed: { acceptors, ...options.fixed } });
-  const settings = {
-    ...settle(cluster, options.assignPrograms(cluster), /* labelSet */ undefined),
-    properties: options.properties,
-    hasCrashes: options.fixed.crashes !== 0,
-    hasNacks: options.fixed.nacks !== false,
-  };
-  const run = new PortRun(settings, players);
-  try {
-    play(run);
-    return { run };
-  } catch (error) {
-    if (error instanceof Violation) return { run, violation: error };
-    throw error;
-  }
 }
