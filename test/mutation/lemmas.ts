@@ -48,7 +48,7 @@ export async function findBrokenLemmaInRandomRuns(
       const runs = Math.ceil(sample.runs * share);
       const { verdict, wrong = '' } = await decideSample({ runs, maxShrinkingSteps: 0 });
       const [lemma = '', ...description] = wrong.split(': ');
-      if (verdict === 'violated') return { lemma, wrong: description.join(': '), rules: [] };
+      if (verdict === 'violated') return { lemma, wrong: description.join(': ') };
     }
   return undefined;
 }

@@ -21,32 +21,34 @@ export interface Control {
 export type NeededConjunct = readonly [conjunct: string, from: string, claim: string];
 
 /** Returns the formulas except for the one with the given name. */
-export const omitFormula = (formulas: Theory['invariant'], name: string) =>
+const omitFormula = (formulas: Theory['invariant'], name: string) =>
   Object.fromEntries(Object.entries(formulas).filter(([formulaName]) => formulaName !== name));
 
-/** Returns a theory in which the result of `change` overwrites part of the named action. */
-export function changeAction(
-  theory: Theory,
-  name: string,
-  change: (action: Action) => Partial<Action>,
-): Theory {
-  const actions = theory.actions.map((action) =>
-    action.name === name ? { ...action, ...change(action) } : action,
-  );
-  return { ...theory, actions };
-}
+/** A broken theory, with the query in which the damage shows. */
+type Breakage = Pick<Control, 'theory' | 'from'>;
 
-/**
- * Returns a theory in which one guard of the named action is replaced. The default, `true`, removes the
- * guard.
- */
-export function replaceGuard(
-  theory: Theory,
-  name: string,
-  guardIndex: number,
-  replacement: Formula = 'true',
-): Theory {
-  return changeAction(theory, name, ({ guard }) => ({ guard: guard.with(guardIndex, replacement) }));
+/** Returns the functions that break one part of a theory. */
+export function createBreakers(theory: Theory) {
+  /** The result of `change` overwrites part of the action `from`. */
+  function breakAction(from: string, change: (action: Action) => Partial<Action>): Breakage {
+    const actions = theory.actions.map((action) =>
+      action.name === from ? { ...action, ...change(action) } : action,
+    );
+    return { from, theory: { ...theory, actions } };
+  }
+  return {
+    breakAction,
+    /** Replaces the guard with this index in the action `from`. The default, `true`, removes the guard. */
+    breakGuard: (from: string, index: number, replacement: Formula = 'true'): Breakage =>
+      breakAction(from, ({ guard }) => ({ guard: guard.with(index, replacement) })),
+    /** Replaces what the action `from` does to some relations. */
+    breakEffect: (from: string, effects: Action['next']): Breakage =>
+      breakAction(from, ({ next }) => ({ next: { ...next, ...effects } })),
+    dropAxiom: (from: string, name: string): Breakage => ({
+      from,
+      theory: { ...theory, axioms: omitFormula(theory.axioms, name) },
+    }),
+  };
 }
 
 /** Returns one control for each entry of `needs`, in which that conjunct is removed from the invariant. */

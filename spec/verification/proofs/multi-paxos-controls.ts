@@ -1,14 +1,6 @@
 /** Variants of the proof of the replicated log that must fail. control.ts explains their purpose. */
-import {
-  type Control,
-  changeAction,
-  createConjunctControls,
-  type NeededConjunct,
-  omitFormula,
-  replaceGuard,
-} from './control.ts';
+import { type Control, createBreakers, createConjunctControls, type NeededConjunct } from './control.ts';
 import { multiPaxos } from './multi-paxos-reads.ts';
-import type { Formula } from './theory.ts';
 
 const REMEMBERS = 'an acceptor remembers its highest vote until it truncates the slot';
 const REPORTS = 'a promise reports the highest vote unless it omits the slot';
@@ -46,22 +38,7 @@ const neededConjuncts: readonly NeededConjunct[] = [
   [STALE_READ, 'invariant', 'a read index covers every slot that its membership had chosen'],
 ];
 
-/** Removes or replaces the guard with this index in the action `from`. */
-const breakGuard = (from: string, index: number, replacement?: Formula) => ({
-  from,
-  theory: replaceGuard(multiPaxos, from, index, replacement),
-});
-
-/** Replaces what the action `from` does to some relations. */
-const breakEffect = (from: string, effects: Readonly<Record<string, Formula>>) => ({
-  from,
-  theory: changeAction(multiPaxos, from, ({ next }) => ({ next: { ...next, ...effects } })),
-});
-
-const dropAxiom = (from: string, name: string) => ({
-  from,
-  theory: { ...multiPaxos, axioms: omitFormula(multiPaxos.axioms, name) },
-});
+const { breakGuard, breakEffect, dropAxiom } = createBreakers(multiPaxos);
 
 const brokenRules: readonly Control[] = [
   {

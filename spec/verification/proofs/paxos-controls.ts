@@ -1,12 +1,5 @@
 /** Variants of the proof of Paxos that must fail. control.ts explains their purpose. */
-import {
-  type Control,
-  changeAction,
-  createConjunctControls,
-  type NeededConjunct,
-  omitFormula,
-  replaceGuard,
-} from './control.ts';
+import { type Control, createBreakers, createConjunctControls, type NeededConjunct } from './control.ts';
 import { paxos } from './paxos.ts';
 
 /** For each conjunct of the invariant, a query that fails without it: `[conjunct, from, claim]`. */
@@ -25,53 +18,47 @@ const neededConjuncts: readonly NeededConjunct[] = [
   ['no other value can be chosen below an issued proposal', 'invariant', 'only a single value is chosen'],
 ];
 
+const { breakAction, breakGuard, dropAxiom } = createBreakers(paxos);
+
 /** Controls that break an action or an axiom. A number is an index into the action's `guard` in paxos.ts. */
 const brokenRules: readonly Control[] = [
   {
     broken: 'an acceptor accepts what it has promised not to accept',
-    theory: replaceGuard(paxos, 'Phase 2b', 1),
-    from: 'Phase 2b',
+    ...breakGuard('Phase 2b', 1),
     claim: 'a promise reports truly',
   },
   {
     broken: 'an acceptor forgets what it has promised',
-    theory: changeAction(paxos, 'Phase 1b', ({ next: { promise = '' } }) => ({ next: { promise } })),
-    from: 'Phase 1b',
+    ...breakAction('Phase 1b', ({ next: { promise = '' } }) => ({ next: { promise } })),
     claim: 'a promise binds',
   },
   {
     broken: 'an acceptor forgets what it has accepted',
-    theory: changeAction(paxos, 'Phase 2b', ({ next: { remembers: _, ...next } }) => ({ next })),
-    from: 'Phase 2b',
+    ...breakAction('Phase 2b', ({ next: { remembers: _, ...next } }) => ({ next })),
     claim: 'an acceptor remembers the highest proposal that it has accepted',
   },
   {
     broken: 'a proposer proposes its own value, whatever is reported',
-    theory: replaceGuard(paxos, 'Phase 2a', 2, '(input V)'),
-    from: 'Phase 2a',
+    ...breakGuard('Phase 2a', 2, '(input V)'),
     claim: 'no other value can be chosen below an issued proposal',
   },
   {
     broken: 'a proposer takes any value that is reported, not that of the highest ballot',
-    theory: replaceGuard(
-      paxos,
+    ...breakGuard(
       'Phase 2a',
       2,
       '(or (and (= M none) (input V)) (exists ((a Acceptor) (m Ballot)) (and (in1 a S) (not (= m none)) (promise a N m V))))',
     ),
-    from: 'Phase 2a',
     claim: 'no other value can be chosen below an issued proposal',
   },
   {
     broken: 'a proposer proposes twice in one ballot',
-    theory: replaceGuard(paxos, 'Phase 2a', 1),
-    from: 'Phase 2a',
+    ...breakGuard('Phase 2a', 1),
     claim: 'a ballot has one value',
   },
   {
     broken: 'two quorums need not have an acceptor in common',
-    theory: { ...paxos, axioms: omitFormula(paxos.axioms, 'quorums meet') },
-    from: 'Phase 2a',
+    ...dropAxiom('Phase 2a', 'quorums meet'),
     claim: 'no other value can be chosen below an issued proposal',
   },
 ];

@@ -1,13 +1,6 @@
 /** Variants of the proof of Raft that must fail. control.ts explains their purpose. */
 import { numberedNames } from '../../model/configuration.ts';
-import {
-  type Control,
-  changeAction,
-  createConjunctControls,
-  type NeededConjunct,
-  omitFormula,
-  replaceGuard,
-} from './control.ts';
+import { type Control, createBreakers, createConjunctControls, type NeededConjunct } from './control.ts';
 import { raft } from './raft.ts';
 
 /** For each conjunct of the invariant, a query that fails without it: `[conjunct, from, claim]`. */
@@ -35,70 +28,58 @@ const neededConjuncts: readonly NeededConjunct[] = [
   ['only what is committed is applied', 'invariant', 'state machine safety'],
 ];
 
+const { breakGuard, breakEffect, dropAxiom } = createBreakers(raft);
+
 /** Controls that break an action or an axiom. A number is an index into the action's `guard` in raft.ts. */
 const brokenRules: readonly Control[] = [
   {
     broken: 'a server votes twice in a term',
-    theory: replaceGuard(raft, 'vote', 1),
-    from: 'vote',
+    ...breakGuard('vote', 1),
     claim: 'a server votes once in a term',
   },
   {
     broken: 'a server votes without comparing logs',
-    theory: replaceGuard(raft, 'vote', 2),
-    from: 'vote',
+    ...breakGuard('vote', 2),
     claim: 'a candidate has what its voters keep',
   },
   {
     broken: 'a server compares only the lengths of logs',
-    theory: replaceGuard(raft, 'vote', 2, '(not (shorter K L))'),
-    from: 'vote',
+    ...breakGuard('vote', 2, '(not (shorter K L))'),
     claim: 'a candidate has what its voters keep',
   },
   {
     broken: 'a follower accepts entries in a term that is over',
-    theory: replaceGuard(raft, 'append', 0),
-    from: 'append',
+    ...breakGuard('append', 0),
     claim: 'a leader has what may be committed in earlier terms',
   },
   {
     broken: 'a follower does not compare the preceding entry',
-    theory: replaceGuard(raft, 'append', 1),
-    from: 'append',
+    ...breakGuard('append', 1),
     claim: 'each entry comes from the leader of its term',
   },
   {
     broken: 'a follower truncates its log after each request',
-    theory: replaceGuard(raft, 'append', 2, '(= N M)'),
-    from: 'append',
+    ...breakGuard('append', 2, '(= N M)'),
     claim: 'a server keeps what may be committed',
   },
   {
     broken: 'entries of earlier terms are committed by counting (Figure 8)',
-    theory: changeAction(raft, 'append', ({ next }) => ({
-      next: { ...next, acked: '(or (acked s t l) (and (= s S) (= t T) (prefix l M)))' },
-    })),
-    from: 'append',
+    ...breakEffect('append', { acked: '(or (acked s t l) (and (= s S) (= t T) (prefix l M)))' }),
     claim: "only the leader's own entries are acknowledged",
   },
   {
     broken: 'a server applies entries that are not known to match',
-    theory: replaceGuard(raft, 'apply', 0),
-    from: 'apply',
+    ...breakGuard('apply', 0),
     claim: 'only what is committed is applied',
   },
   {
     broken: 'a server loses its log in a crash',
-    theory: changeAction(raft, 'follow', ({ next }) => ({
-      next: { ...next, holds: '(ite (= s S) (= l empty) (holds s l))' },
-    })),
-    from: 'follow',
+    ...breakEffect('follow', { holds: '(ite (= s S) (= l empty) (holds s l))' }),
     claim: 'a server keeps what may be committed',
   },
   {
     broken: 'two quorums need not have a server in common',
-    theory: { ...raft, axioms: omitFormula(raft.axioms, 'quorums meet') },
-    from: 'invariant',
+    ...dropAxiom('invariant', 'quorums meet'),
     claim: 'election safety',
   },
 ];

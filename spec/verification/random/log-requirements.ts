@@ -62,10 +62,9 @@ export class LogJudge {
       );
     if (message.type !== 'accepted') return;
     const { from, slot, ballot, value } = message;
-    const tallies = this.talliesBySlot.get(slot) ?? new Map<string, Tally>();
-    const key = `${showBallot(ballot)} ${value}`;
-    const voters = (tallies.get(key)?.voters ?? new Set()).add(from);
-    this.talliesBySlot.set(slot, tallies.set(key, { value, voters }));
+    const tallies = this.talliesBySlot.getOrInsertComputed(slot, () => new Map());
+    const tally = tallies.getOrInsert(`${showBallot(ballot)} ${value}`, { value, voters: new Set() });
+    tally.voters.add(from);
     this.countVotes(slot);
   }
 

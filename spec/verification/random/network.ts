@@ -84,9 +84,7 @@ export class Network<M extends Envelope> {
     this.onStep(actor, received, sent);
     for (const message of sent) {
       for (const recipient of message.to) this.inTransit.push({ message, recipient });
-      const ofType = this.sentByType.get(message.type) ?? [];
-      ofType.push(message);
-      this.sentByType.set(message.type, ofType);
+      this.sentByType.getOrInsertComputed(message.type, () => []).push(message);
     }
   }
 }

@@ -84,9 +84,7 @@ export class ReplicaJudge {
     if (message.type === 'snapshot') this.known.addUpTo(message.last);
     if (message.type !== 'accepted') return;
     const { from, slot, ballot } = message;
-    const key = `${slot} ${showBallot(ballot)}`;
-    const voters = (this.voters.get(key) ?? new Set()).add(from);
-    this.voters.set(key, voters);
+    const voters = this.voters.getOrInsert(`${slot} ${showBallot(ballot)}`, new Set()).add(from);
     if (isQuorum(this.log.electorateOf(slot), 'phase2', voters)) this.votedSlots.add(slot);
   }
 

@@ -34,8 +34,7 @@ export const paxosRunsCheck: RandomCheck<keyof typeof REQUIREMENTS> = {
     const network = new Network<Message>((_actor, _received, sent) => {
       for (const { from, ballot, value } of selectByType(sent, 'accepted')) {
         const key = `${showBallot(ballot)} ${value}`;
-        const voters = (votersByProposal.get(key) ?? new Set()).add(from);
-        votersByProposal.set(key, voters);
+        const voters = votersByProposal.getOrInsert(key, new Set()).add(from);
         votedValues.add(value);
         if (!isQuorum(electorate, 'phase2', voters)) continue;
         if (!proposed.has(value))

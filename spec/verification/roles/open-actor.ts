@@ -39,7 +39,6 @@ export interface Lemma<S, H, E, M> {
  * event and `M` a message.
  */
 export interface OpenActor<S, H, E, M> {
-  readonly name: string;
   readonly role: string;
   readonly initial: OpenState<S, H>;
   /** Returns the events that the environment may deliver in this state. */
@@ -65,29 +64,11 @@ export function createRoleTransition<
       : fire(role, context, state, event as E);
 }
 
-/** A violation of a lemma, with the run that leads to it. */
-export interface LemmaViolation<S, H, E, M> {
-  readonly lemma: Lemma<S, H, E, M>;
-  /** A sentence that describes the violation. */
-  readonly wrong: string;
-  /** A run whose last step breaks the lemma. */
-  readonly steps: readonly OpenStep<S, H, E, M>[];
-}
-
-/** The result of exploring one open actor: the states reached, by key, and the first violation, if any. */
-export interface Exploration<S, H, E, M> {
-  readonly states: ReadonlyMap<string, OpenState<S, H>>;
-  readonly transitions: number;
-  readonly violation?: LemmaViolation<S, H, E, M>;
-}
-
-/** The result of checking lemmas, reduced to counts and text. */
 export interface LemmaCheckResult {
   /** The number of local states, each with its history. */
   readonly states: number;
-  readonly transitions: number;
-  /** The first violation of a lemma, and the rules of the run that leads to the violation. */
-  readonly broken?: { readonly lemma: string; readonly wrong: string; readonly rules: readonly string[] };
+  /** The name of the first lemma that is violated, and a sentence that describes the violation. */
+  readonly broken?: { readonly lemma: string; readonly wrong: string } | undefined;
 }
 
 /**
@@ -111,33 +92,28 @@ export function takeStep<S, H, E, M>(
 export function findViolation<S, H, E, M>(
   { lemmas }: OpenActor<S, H, E, M>,
   step: OpenStep<S, H, E, M>,
-): Omit<LemmaViolation<S, H, E, M>, 'steps'> | undefined {
+): LemmaCheckResult['broken'] {
   for (const lemma of lemmas) {
     const wrong = lemma.wrong(step);
-    if (wrong) return { lemma, wrong };
+    if (wrong) return { lemma: lemma.name, wrong };
   }
   return undefined;
 }
 
 /**
- * Searches the reachable states breadth-first, until a step violates a lemma. The run to a violation is a
- * shortest one.
+ * Searches the reachable states breadth-first, until a step violates a lemma.
  *
  * @throws Error if the actor has too many states to finish the search
  */
-export function explore<S, H, E, M>(actor: OpenActor<S, H, E, M>): Exploration<S, H, E, M> {
+function explore<S, H, E, M>(actor: OpenActor<S, H, E, M>): LemmaCheckResult {
   const states = new Map([[actor.key(actor.initial), actor.initial]]);
-  const reachedBy = new Map<OpenState<S, H>, OpenStep<S, H, E, M>>();
-  let transitions = 0;
 
   // The map is also the queue: its iterator visits the entries that are added during the loop.
   for (const before of states.values())
     for (const event of actor.events(before)) {
-      transitions += 1;
       const step = takeStep(actor, before, event);
-      const violation = findViolation(actor, step);
-      if (violation)
-        return { states, transitions, violation: { ...violation, steps: reconstructRun(step, reachedBy) } };
+      const broken = findViolation(actor, step);
+      if (broken) return { states: states.size, broken };
 
       const { after } = step;
       if (after.state === before.state && after.history === before.history) continue;
@@ -146,39 +122,23 @@ export function explore<S, H, E, M>(actor: OpenActor<S, H, E, M>): Exploration<S
       if (states.size === MAX_LOCAL_STATES)
         throw new Error(`the ${actor.role} has more than ${MAX_LOCAL_STATES} local states`);
       states.set(key, after);
-      reachedBy.set(after, step);
     }
-  return { states, transitions };
+  return { states: states.size };
 }
 
-/** Returns the run from the initial state that ends with the step `last`. */
-function reconstructRun<S, H, E, M>(
-  last: OpenStep<S, H, E, M>,
-  reachedBy: Map<OpenState<S, H>, OpenStep<S, H, E, M>>,
-): OpenStep<S, H, E, M>[] {
-  const steps = [last];
-  for (let step = reachedBy.get(last.before); step; step = reachedBy.get(step.before)) steps.unshift(step);
-  return steps;
-}
-
-/** Reduces a violation to the lemma's name, the description, and the names of the rules along the run. */
-export function summarizeViolation<S, H, E, M>(
-  finding: LemmaViolation<S, H, E, M>,
-): NonNullable<LemmaCheckResult['broken']> {
-  const { lemma, wrong, steps } = finding;
-  return { lemma: lemma.name, wrong, rules: steps.map(({ rule }) => rule ?? 'nothing') };
-}
-
-/** Explores the actors in turn, and stops at the first actor that violates a lemma. The counts are totals. */
-export function checkOpenActors<S, H, E, M>(actors: readonly OpenActor<S, H, E, M>[]): LemmaCheckResult {
-  let states = 0;
-  let transitions = 0;
-  for (const actor of actors) {
-    const exploration = explore(actor);
-    states += exploration.states.size;
-    transitions += exploration.transitions;
-    if (exploration.violation)
-      return { states, transitions, broken: summarizeViolation(exploration.violation) };
+/** Checks the cases in turn, and stops at the first that violates a lemma. The number of states is the total. */
+export function checkEach<Case>(
+  cases: readonly Case[],
+  check: (each: Case) => LemmaCheckResult,
+): LemmaCheckResult {
+  let total = 0;
+  for (const each of cases) {
+    const { states, broken } = check(each);
+    total += states;
+    if (broken) return { states: total, broken };
   }
-  return { states, transitions };
+  return { states: total };
 }
+
+export const checkOpenActors = <S, H, E, M>(actors: readonly OpenActor<S, H, E, M>[]): LemmaCheckResult =>
+  checkEach(actors, explore);

@@ -234,7 +234,6 @@ export function openClient(
 ): OpenActor<LocksState, ClientHistory, ClientEvent, LocksMessage> {
   const actor = findActor(system, 'c1');
   return {
-    name: actor.name,
     role: 'client',
     // The history starts at time -1, so that the first step can happen at time 0.
     initial: {

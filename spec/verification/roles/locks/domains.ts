@@ -9,8 +9,8 @@
 
 import { believesItHoldsLock, type LockRules, lockRules } from '../../../leases/locks/roles.ts';
 import { buildLocks, LocksConfiguration, locks } from '../../../leases/locks/system.ts';
-import type { LemmaCheckResult } from '../open-actor.ts';
-import { checkScriptedRuns, ScriptedRun } from '../scripted-run.ts';
+import { checkEach, type LemmaCheckResult } from '../open-actor.ts';
+import { ScriptedRun } from '../scripted-run.ts';
 import { type ClientDomain, openClient } from './client.ts';
 import { CLIENT_PATTERNS, playLeases, playRequests } from './long-runs.ts';
 import { type NodeDomain, openNode } from './node.ts';
@@ -74,7 +74,7 @@ export function runManyLeases(rules: LockRules = lockRules): LemmaCheckResult {
   const node = openNode(locks({}, rules), { entries: 0, leases: [] });
   const domain: ClientDomain = { lease: 6, requests: LONG_RUN_LEASES };
   const client = openClientIn(domain, rules);
-  return checkScriptedRuns(['node', ...CLIENT_PATTERNS] as const, (script) =>
+  return checkEach(['node', ...CLIENT_PATTERNS] as const, (script) =>
     script === 'node'
       ? playLeases(new ScriptedRun(node), LONG_RUN_LEASES, MAX_LEASE_TICKS)
       : playRequests(new ScriptedRun(client), domain, script),

@@ -245,7 +245,6 @@ export function openNode(
 ): OpenActor<LocksState, NodeHistory, NodeEvent, LocksMessage> {
   const actor = findActor(system, 'n1');
   return {
-    name: actor.name,
     role: 'node',
     // The history starts at time -1, so that the first entry can be applied at time 0.
     initial: {

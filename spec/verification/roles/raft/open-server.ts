@@ -65,15 +65,13 @@ export function openServer(role: ServerRole, domain: Domain, cluster = clusterOf
   const sources = eventSources(cluster, domain, EVERY_OPTION);
   const eventsByProgress = new Map<string, OpenEvent[]>();
   return {
-    name: id,
     role: role.name,
     initial: { state: role.initial, history: EMPTY_HISTORY },
     events(current) {
       const progress = progressOf(current);
-      const key = JSON.stringify(progress);
-      const events = eventsByProgress.get(key) ?? sources.flatMap((source) => source(progress));
-      eventsByProgress.set(key, events);
-      return events;
+      return eventsByProgress.getOrInsertComputed(JSON.stringify(progress), () =>
+        sources.flatMap((source) => source(progress)),
+      );
     },
     transition: createRoleTransition(role, {
       id,

@@ -6,8 +6,8 @@
 import { numberedNames } from '../../../model/configuration.ts';
 import { server } from '../../../raft/server.ts';
 import type { ServerRole } from '../../../raft/states.ts';
-import type { LemmaCheckResult } from '../open-actor.ts';
-import { checkScriptedRuns, ScriptedRun } from '../scripted-run.ts';
+import { checkEach, type LemmaCheckResult } from '../open-actor.ts';
+import { ScriptedRun } from '../scripted-run.ts';
 import { playChanges } from './change-script.ts';
 import { type Domain, range } from './environment.ts';
 import { INITIAL_MEMBERS, playLongLog } from './long-log-script.ts';
@@ -40,7 +40,7 @@ export function offerEveryChange(role: ServerRole = server): LemmaCheckResult {
       (size): Domain => ({ ...NO_BOUNDS, servers, memberships: [numberedNames('s', size)] }),
     ),
   );
-  return checkScriptedRuns(domains, (domain) => {
+  return checkEach(domains, (domain) => {
     const cluster = clusterOf(domain, 's1');
     return playChanges(new ScriptedRun(openServer(role, domain, cluster)), cluster);
   });
@@ -49,7 +49,7 @@ export function offerEveryChange(role: ServerRole = server): LemmaCheckResult {
 /** Plays the long-log script twice for each size: without snapshots and pre-votes, and with both. */
 export function runLongLogs(role: ServerRole = server): LemmaCheckResult {
   const cases = LONG_LOGS.flatMap((sizes) => [false, true].map((compacts) => ({ ...sizes, compacts })));
-  return checkScriptedRuns(cases, (longLogCase) => {
+  return checkEach(cases, (longLogCase) => {
     const domain: Domain = {
       ...NO_BOUNDS,
       servers: 5,

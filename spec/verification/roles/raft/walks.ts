@@ -6,7 +6,7 @@ import type { ActorId } from '../../../ballot.ts';
 import { numberedNames } from '../../../model/configuration.ts';
 import { server } from '../../../raft/server.ts';
 import type { ServerRole } from '../../../raft/states.ts';
-import { findViolation, type LemmaCheckResult, summarizeViolation, takeStep } from '../open-actor.ts';
+import { findViolation, type LemmaCheckResult, takeStep } from '../open-actor.ts';
 import { type Chooser, type Domain, type EventSource, eventSources, range } from './environment.ts';
 import type { OpenServerState, ServerStep } from './history.ts';
 import { clusterOf, openServer, progressOf } from './open-server.ts';
@@ -91,31 +91,25 @@ export function walkServers(
 ): LemmaCheckResult {
   const random = createRandom();
   let states = 0;
-  let transitions = 0;
   for (let walk = 0; walk < WALK_BOUNDS.walks; walk++) {
     const domain = drawDomain(random);
     const cluster = clusterOf(domain, `s${1 + random(domain.servers)}`);
     const actor = openServer(role, domain, cluster);
     const mixture = drawMixture(random, eventSources(cluster, domain, createChooser(random)));
-    const steps: ServerStep[] = [];
     const visited = new Set<string>();
     let current = actor.initial;
     for (let attempt = 0; attempt < WALK_BOUNDS.steps; attempt++) {
       const [event] = (mixture[random(mixture.length)] as EventSource)(progressOf(current));
       if (!event) continue;
       const step = takeStep(actor, current, event);
-      transitions += 1;
       observe?.(step);
-      const violation = findViolation(actor, step);
-      if (violation)
-        return { states, transitions, broken: summarizeViolation({ ...violation, steps: [...steps, step] }) };
+      const broken = findViolation(actor, step);
+      if (broken) return { states, broken };
       if (isSetback(step) && random(SETBACK_ODDS) > 0) continue;
       current = step.after;
-      if (step.rule === null) continue;
-      visited.add(actor.key(current));
-      steps.push(step);
+      if (step.rule !== null) visited.add(actor.key(current));
     }
     states += visited.size;
   }
-  return { states, transitions };
+  return { states };
 }
