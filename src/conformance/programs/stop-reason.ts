@@ -25,7 +25,8 @@ export type ConformanceStopReason =
    * interrupt, or null if the program itself ended the repetition.
    */
   | { readonly kind: 'calls-not-repeated'; readonly cause: StopReason | null }
-  | { readonly kind: 'large-runs-incomplete'; readonly cause: ConformanceStopReason }
+  /** The first search holds, but later stages are incomplete. `stages` names them in the plural. */
+  | { readonly kind: 'unfinished-stages'; readonly stages: string; readonly cause: ConformanceStopReason }
   /** One event of a random walk has caused more messages than Synod can follow. */
   | { readonly kind: 'exchange-limit'; readonly steps: number }
   /** The messages and states of one random walk have filled the memory. */
@@ -35,12 +36,7 @@ export type ConformanceStopReason =
   /** The programs have done nothing that a selected property judges. */
   | { readonly kind: 'not-exercised' }
   /** No property is violated, but only because the Raft servers miss a coverage goal. */
-  | { readonly kind: 'vacuous'; readonly gap: CoverageGap; readonly hint: string | undefined }
-  /**
-   * The main scenario holds, but one of the further scenarios is incomplete. Those are the configurations
-   * that catch the mutants of the program's role (../paxos/known-mistakes.ts).
-   */
-  | { readonly kind: 'known-mistakes-incomplete'; readonly cause: ConformanceStopReason };
+  | { readonly kind: 'vacuous'; readonly gap: CoverageGap; readonly hint: string | undefined };
 
 /** A report whose stop reason has not been converted to text yet. */
 export type ConformanceDraft = DraftReport<ConformanceStopReason>;
@@ -58,8 +54,8 @@ export function describeConformanceStop(reason: ConformanceStopReason): string {
       return `the bound of ${reason.maxDeliveries} deliveries to each of ${reason.actors.join(', ')}, whose program does not report its state`;
     case 'calls-not-repeated':
       return `${reason.cause ? describeStopReason(reason.cause) : 'a program that ended'}, before all calls were repeated`;
-    case 'large-runs-incomplete':
-      return `${describeConformanceStop(reason.cause)}, before the random walks were finished`;
+    case 'unfinished-stages':
+      return `${describeConformanceStop(reason.cause)}, before the ${reason.stages} were finished`;
     case 'exchange-limit':
       return `Synod's limit of ${formatInteger(reason.steps)} deliveries after one event in a long log`;
     case 'heap-limit':
@@ -70,8 +66,6 @@ export function describeConformanceStop(reason: ConformanceStopReason): string {
       return 'the end of the runs, none of which has exercised a selected property';
     case 'vacuous':
       return `servers that make no progress: ${describeCoverageGap(reason.gap)}${reason.hint ? ` (${reason.hint})` : ''}`;
-    case 'known-mistakes-incomplete':
-      return `${describeConformanceStop(reason.cause)}, before the further searches were finished`;
     default:
       return describeStopReason(reason);
   }

@@ -55,9 +55,6 @@ type SupportTest = (message: StandardMessage) => boolean;
 const countSupporters = (steps: readonly ServerStep[], isSupport: SupportTest) =>
   1 + new Set(steps.flatMap(({ received }) => (received && isSupport(received) ? [received.from] : []))).size;
 
-const hasMajority = (steps: readonly ServerStep[], serverCount: number, isSupport: SupportTest) =>
-  2 * countSupporters(steps, isSupport) > serverCount;
-
 /**
  * Checks that the term never decreases, and that a server which grants a request adopts the request's term.
  */
@@ -100,8 +97,8 @@ const checkVote: Figure2Rule = ({ before, received, sent }, steps) => {
 /** Checks that a server becomes the leader of a term only with the votes of a majority in that term. */
 const checkElection: Figure2Rule = ({ before, after: { role, term } }, steps, serverCount) => {
   if (role !== 'leader' || (before.role === 'leader' && before.term === term)) return undefined;
-  if (hasMajority(steps, serverCount, (vote) => vote.type === 'vote' && vote.granted && vote.term === term))
-    return undefined;
+  const isVote: SupportTest = (vote) => vote.type === 'vote' && vote.granted && vote.term === term;
+  if (countSupporters(steps, isVote) >= majorityOf(serverCount)) return undefined;
   return {
     did: `becomes the leader of term ${term}`,
     should: 'wait for the votes of a majority in that term',

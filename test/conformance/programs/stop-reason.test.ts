@@ -25,7 +25,7 @@ test.each<[ConformanceStopReason, string]>([
     'servers that make no progress: coverage goal "caught-up" is not reached (why?)',
   ],
   [
-    { kind: 'known-mistakes-incomplete', cause: { kind: 'time-limit', seconds: 2 } },
+    { kind: 'unfinished-stages', stages: 'further searches', cause: { kind: 'time-limit', seconds: 2 } },
     'the time limit of 2 s, before the further searches were finished',
   ],
 ])('renders %j as the published text', (reason, text) => {

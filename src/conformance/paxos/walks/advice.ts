@@ -5,15 +5,19 @@ import { decodeCommand } from '../../../../spec/multi-paxos/state-machine.ts';
 import { highest, type Proposal, showValue } from '../../../../spec/proposal.ts';
 import { meetsEvery } from '../../../../spec/quorum.ts';
 import { selectByType } from '../../../../spec/verification/random/run.ts';
-import type { AnyMessage } from '../../programs/local-state.ts';
 import { firstSlotOf, type Ledger, listReportedVotes } from './ledger.ts';
-import { listReceived, listSent, type MessageOf, type Step, slotOf } from './step.ts';
+import {
+  listReceived,
+  listSenders,
+  listSent,
+  type MessageOf,
+  type Step,
+  selectPromises,
+  slotOf,
+} from './step.ts';
 
 export const SLOTS_OF_READ_INDEX =
   'the slots that it had skipped in phase 1, found a vote in, or proposed in when the read arrived';
-
-export const listSenders = (messages: readonly AnyMessage[]) =>
-  [...new Set(messages.map(({ from }) => from))].sort();
 
 export function waitForQuorum(
   action: string,
@@ -44,16 +48,10 @@ export function describeMembers(slot: number, ledger: Ledger): string {
 export function adviseOnProposal(proposal: Proposal, history: readonly Step[], ledger: Ledger): string {
   const slot = slotOf(proposal);
   const { quorums } = ledger.membersAt(slot);
-  const promises = selectByType(listReceived(history), 'promise').filter(
-    ({ ballot }) => compareBallots(ballot, proposal.ballot) === 0,
-  );
-  if (!meetsEvery(quorums.phase2, listSenders(promises)))
-    return waitForQuorum(
-      `promised ballot ${showBallot(proposal.ballot)}`,
-      listSenders(promises),
-      slot,
-      ledger,
-    );
+  const promises = selectPromises(listReceived(history), proposal.ballot);
+  const promisers = listSenders(promises);
+  if (!meetsEvery(quorums.phase2, promisers))
+    return waitForQuorum(`promised ballot ${showBallot(proposal.ballot)}`, promisers, slot, ledger);
   if (promises.some((promise) => firstSlotOf(promise) > slot))
     return `propose nothing in slot ${slot}, because its prepare request has asked only about later slots`;
   const truncating = promises.find((promise) => 'truncated' in promise && promise.truncated >= slot);

@@ -14,10 +14,10 @@ import {
 import { meetsEvery } from '../../../../spec/quorum.ts';
 import { selectByType } from '../../../../spec/verification/random/run.ts';
 import type { AnyMessage } from '../../programs/local-state.ts';
-import { describeMembers, listSenders, waitForQuorum } from './advice.ts';
+import { describeMembers, waitForQuorum } from './advice.ts';
 import { type Fault, quote, showProposal } from './breach.ts';
 import type { Ledger } from './ledger.ts';
-import { listReceived, type MessageOf, type Step, slotOf } from './step.ts';
+import { listReceived, listSenders, type MessageOf, type Step, selectPromises, slotOf } from './step.ts';
 
 /** A snapshot has parsed changes, so a replica may know a change only with its names in another order. */
 export function isSameEntry(chosen: string, learned: string): boolean {
@@ -94,8 +94,7 @@ export class ChangeJudge {
   }
 
   private listPromisers(ballot: Ballot, step: Step): string[] {
-    const promises = selectByType(this.listHeard(step), 'promise');
-    return listSenders(promises.filter((promise) => compareBallots(promise.ballot, ballot) === 0));
+    return listSenders(selectPromises(this.listHeard(step), ballot));
   }
 
   private judgeProposal(proposal: MessageOf<'accept'>, step: Step): Fault | undefined {

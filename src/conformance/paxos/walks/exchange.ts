@@ -3,7 +3,7 @@ import { canonical, isSameJson } from '../../../../model-check/internal.ts';
 import { formatInteger, formatList } from '../../../support/words.ts';
 import { RunStopped } from './players.ts';
 import { type PortRun, Violation } from './run.ts';
-import { listReceived, type RunEvent, type Step, showMessages } from './step.ts';
+import { listReceived, listSenders, type RunEvent, type Step, showMessages } from './step.ts';
 
 export const PROGRESS_PROPERTY = 'makes-progress';
 
@@ -66,7 +66,7 @@ function isCircular(run: PortRun, start: number): boolean {
 
 function describeEndlessExchange({ steps, settings }: PortRun, start: number, limit: number): Violation {
   const latest = listReceived(steps.slice(-limit / 2));
-  const senders = [...new Set(latest.map(({ from }) => from))].sort();
+  const senders = listSenders(latest);
   const types = [...new Set(latest.map(({ type }) => type))].sort();
   const isGuilty = ({ actor, send }: Step) =>
     settings.programs.has(actor) && send.some(({ type }) => types.includes(type));

@@ -10,7 +10,7 @@ import { toAwkward } from './awkward.ts';
 import { chooseBareQuorum, READERS, WRITERS } from './cluster.ts';
 import { Faults } from './faults.ts';
 import type { PortRun } from './run.ts';
-import { listReceived, listSent, listSinceRestart, slotOf } from './step.ts';
+import { listReceived, listSent, listSinceRestart, selectPromises, slotOf } from './step.ts';
 
 /** Values that a program may mistake for no value. */
 const EMPTY_VALUES = ['', '', '0', 'null'];
@@ -397,8 +397,7 @@ export class Moves {
       this.start(choose, active);
       const ballot = selectByType(run.steps.at(-1)?.send ?? [], 'prepare')[0]?.ballot ?? null;
       if (promises.every((promise) => compareBallots(promise.ballot, ballot) < 0)) break;
-      for (const promise of promises)
-        if (compareBallots(promise.ballot, ballot) === 0) run.deliver(promise, active);
+      for (const promise of selectPromises(promises, ballot)) run.deliver(promise, active);
       if (run.settings.cluster.isLog) this.request(choose);
     }
     this.faults.flush(choose);

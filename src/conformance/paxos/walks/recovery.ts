@@ -2,6 +2,7 @@
  * The end of a random walk: the faults end for one proposer, a bare quorum and the learners, which must make progress.
  * All messages in transit are lost first, and none is delivered twice, so only the timers can repair the losses.
  */
+import { isSameJson } from '../../../../model-check/internal.ts';
 import { type Ballot, compareBallots } from '../../../../spec/ballot.ts';
 import { meetsEvery } from '../../../../spec/quorum.ts';
 import { selectByType } from '../../../../spec/verification/random/run.ts';
@@ -11,7 +12,15 @@ import { FairRounds, type Stall } from './fair-rounds.ts';
 import { MAX_IDLE_TICKS } from './features.ts';
 import { type PortRun, Violation } from './run.ts';
 import { explainStall, findAwaitedSlot } from './stall.ts';
-import { findHighestBallot, listReceived, listSent, listSinceRestart, slotOf } from './step.ts';
+import {
+  findHighestBallot,
+  listReceived,
+  listSenders,
+  listSent,
+  listSinceRestart,
+  selectPromises,
+  slotOf,
+} from './step.ts';
 
 export const RECOVERY_STATEMENT =
   'Once the faults end for one proposer and just enough acceptors for a quorum, a value is chosen and learned.';
@@ -117,17 +126,12 @@ function isHealthy(
   if (listReceived(inBallot).some(({ type }) => type === 'nack' || type === 'heartbeat')) return false;
   const acceptors = connected.filter((id) => settings.cluster.acceptors.includes(id));
   // A safe acceptor may vote only in a ballot that it has promised.
-  const promisers = selectByType(listSent(steps), 'promise')
-    .filter(({ ballot }) => compareBallots(ballot, highest) === 0)
-    .map(({ from }) => from);
+  const promisers = listSenders(selectPromises(listSent(steps), highest));
   if (!acceptors.every((id) => promisers.includes(id))) return false;
   const undecided = new Set<number>();
   // A leader may keep to the acceptors that have elected it.
-  const promises = selectByType(listReceived(inBallot), 'promise').filter(
-    ({ ballot }) => compareBallots(ballot, highest) === 0,
-  );
-  const electors = new Set(promises.map(({ from }) => from));
-  let reachesAcceptors = electors.size === acceptors.length && acceptors.every((id) => electors.has(id));
+  const electors = listSenders(selectPromises(listReceived(inBallot), highest));
+  let reachesAcceptors = isSameJson(electors, acceptors.toSorted());
   reachesAcceptors &&= findAwaitedSlot(settings.cluster, inBallot) === undefined;
   for (const step of inBallot) {
     for (const decision of selectByType(listReceived([step]), 'decision')) undecided.delete(slotOf(decision));
@@ -141,9 +145,7 @@ function isHealthy(
 
 function mayBelieveItLeads({ steps, ledger }: PortRun, leader: string): boolean {
   const ballot = findHighestBallot(steps.filter(({ actor }) => actor === leader));
-  const promisers = selectByType(listReceived(listSinceRestart(steps, leader)), 'promise')
-    .filter((promise) => compareBallots(promise.ballot, ballot) === 0)
-    .map(({ from }) => from);
+  const promisers = listSenders(selectPromises(listReceived(listSinceRestart(steps, leader)), ballot));
   return meetsEvery(ledger.quorums.phase2, promisers);
 }
 

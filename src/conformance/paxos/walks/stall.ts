@@ -13,9 +13,11 @@ import {
   type Cause,
   findHighestBallot,
   listReceived,
+  listSenders,
   listSent,
   listSinceRestart,
   type Step,
+  selectPromises,
   showMessages,
   slotOf,
   startsBallot,
@@ -187,10 +189,7 @@ function blameMissingRule(own: readonly Step[], lastBallot: readonly Step[], led
  */
 export function findAwaitedSlot(cluster: Cluster, ballotSteps: readonly Step[]): number | undefined {
   if (!toClusterOptions(cluster).hasChangesAfter) return undefined;
-  const ballot = findHighestBallot(ballotSteps);
-  const promises = selectByType(listReceived(ballotSteps), 'promise').filter(
-    (promise) => compareBallots(promise.ballot, ballot) === 0,
-  );
+  const promises = selectPromises(listReceived(ballotSteps), findHighestBallot(ballotSteps));
   const slots = promises.flatMap((promise) =>
     'truncated' in promise && promise.truncated >= promise.first ? promise.truncated : [],
   );
@@ -266,9 +265,6 @@ function hasQuorum(
   messages: readonly Extract<AnyMessage, { ballot: unknown }>[],
 ): boolean {
   return [...Map.groupBy(messages, ({ ballot }) => showBallot(ballot)).values()].some((group) =>
-    includesQuorum(
-      quorums[phase],
-      group.map(({ from }) => from),
-    ),
+    includesQuorum(quorums[phase], listSenders(group)),
   );
 }

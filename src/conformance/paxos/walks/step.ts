@@ -65,6 +65,16 @@ export function findHighestBallot(steps: readonly Outcome[]): Ballot | null {
   return ballots.sort(compareBallots).at(-1) ?? null;
 }
 
+/** Returns the promises for one ballot among some messages. */
+export const selectPromises = (
+  messages: readonly AnyMessage[],
+  ballot: Ballot | null,
+): MessageOf<'promise'>[] =>
+  selectByType(messages, 'promise').filter((promise) => compareBallots(promise.ballot, ballot) === 0);
+
+export const listSenders = (messages: readonly AnyMessage[]): string[] =>
+  [...new Set(messages.map(({ from }) => from))].sort();
+
 /** Returns the steps of one actor since its last restart. */
 export function listSinceRestart(steps: readonly Step[], actor: string): Step[] {
   const own = steps.filter((step) => step.actor === actor);
