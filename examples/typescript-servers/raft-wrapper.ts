@@ -33,7 +33,7 @@ export function createServer(mistake?: Mistake) {
     else if (call.event.type === 'receive') server.receive(call.event.message.from, call.event.message);
     const { role, durable, commit, voters, followers, round, reads } = server;
     const timers = role === 'leader' ? ['heartbeat'] : [];
-    const state = { role, ...durable, commit, voters, followers, round, reads, timers };
+    const state = { role, ...durable, commit, voters, followers, round, reads, timers, disk };
     return { state, send: outbox.splice(0), reads: answers.splice(0) };
   };
 }
