@@ -24,23 +24,6 @@ export const warningNames = z.preprocess(
 const SHARD_ERROR = `expected i/n such as 0/8, with i from 0 to n - 1 and n at most ${MAX_SHARDS}`;
 const SIZE_ERROR = 'expected a size such as 500MB or 4GB';
 
-function parseSize(text: string, context: z.RefinementCtx): number {
-  const size = parseByteSize(text);
-  if (size !== undefined && size > 0) return size;
-  context.issues.push({ code: 'custom', input: text, message: SIZE_ERROR });
-  return z.NEVER;
-}
-
-/** Parses `i/n`. Malformed text leaves both numbers NaN, which fails the range check. */
-function parseShard(text: string, context: z.RefinementCtx): Shard {
-  const [index = Number.NaN, shardCount = Number.NaN] = /^\d+\/\d+$/.test(text)
-    ? text.split('/').map(Number)
-    : [];
-  if (index < shardCount && shardCount <= MAX_SHARDS) return { index, of: shardCount };
-  context.issues.push({ code: 'custom', input: text, message: SHARD_ERROR });
-  return z.NEVER;
-}
-
 /** A bare number is rejected, because `--acceptor 3` is almost certainly a typo for `--acceptors 3`. */
 export const commandLine = z
   .string({ error: 'expected a command line' })
@@ -49,5 +32,13 @@ export const commandLine = z
       'expected a command line (to set the number of actors, use --acceptors, --proposers, --learners, --leaders, --replicas or --servers)',
   });
 
-export const byteSize = z.string({ error: SIZE_ERROR }).transform(parseSize);
-export const shard = z.string({ error: SHARD_ERROR }).transform(parseShard);
+export const byteSize = z
+  .string({ error: SIZE_ERROR })
+  .transform(parseByteSize)
+  .pipe(z.number({ error: SIZE_ERROR }).positive({ error: SIZE_ERROR }));
+
+export const shard = z
+  .string({ error: SHARD_ERROR })
+  .regex(/^\d+\/\d+$/, { error: SHARD_ERROR })
+  .transform((text): Shard => ({ index: Number(text.split('/')[0]), of: Number(text.split('/')[1]) }))
+  .refine(({ index, of }) => index < of && of <= MAX_SHARDS, { error: SHARD_ERROR });

@@ -4,7 +4,8 @@
  * serves a page that shows the counterexample instead.
  */
 import { spawn } from 'node:child_process';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { once } from 'node:events';
+import { mkdtempDisposableSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { z } from 'zod';
@@ -73,18 +74,14 @@ export async function openRunPage(
   system: AnySystem,
 ): Promise<void> {
   const { renderRunPage } = await import('../../report/page.ts');
-  const folder = mkdtempSync(join(tmpdir(), 'synod-page-'));
-  try {
-    const page = renderRunPage(
-      report,
-      markCauses(counterexample, report),
-      withActorsOf(counterexample, system),
-    );
-    writeFileSync(join(folder, RUN_PAGE), page);
-    await openPage(folder, RUN_PAGE);
-  } finally {
-    rmSync(folder, { recursive: true, force: true });
-  }
+  using folder = mkdtempDisposableSync(join(tmpdir(), 'synod-page-'));
+  const page = renderRunPage(
+    report,
+    markCauses(counterexample, report),
+    withActorsOf(counterexample, system),
+  );
+  writeFileSync(join(folder.path, RUN_PAGE), page);
+  await openPage(folder.path, RUN_PAGE);
 }
 
 export const listCauses = ({ guiltyAnswers }: Pick<Report, 'system' | 'guiltyAnswers'>): Cause[] =>
@@ -129,13 +126,7 @@ async function servePage(
   });
 
   onListening(`${server.url}/${page}`);
-  await new Promise<void>((resolve) => {
-    const stop = () => {
-      process.off('SIGINT', stop).off('SIGTERM', stop);
-      resolve();
-    };
-    process.on('SIGINT', stop).on('SIGTERM', stop);
-  });
+  await Promise.race([once(process, 'SIGINT'), once(process, 'SIGTERM')]);
   await server.close();
 }
 

@@ -39,12 +39,12 @@ function buildCatalogue(systems: readonly NamedSystem[]) {
 
 /** Runs `synod list`, and returns the exit status. */
 export function runList(name: string | undefined, { json = false }: { json?: boolean }): number {
-  const systems = name === undefined ? allSystems : [selectSystem(name)];
-  if (json) printJson(buildCatalogue(systems));
-  else if (name !== undefined) print(formatCatalogue(buildCatalogue(systems)));
+  const system = name === undefined ? undefined : selectSystem(name);
+  if (json) printJson(buildCatalogue(system ? [system] : allSystems));
+  else if (system) print(formatCatalogue(system));
   else
     print(
-      formatSection('systems', [...systems], ({ summary }) => summary),
+      formatSection('systems', [...allSystems], ({ summary }) => summary),
       'For the properties, rules and mutants of a system, name it: synod list paxos',
     );
   return 0;
@@ -59,24 +59,16 @@ function selectSystem(input: string): NamedSystem {
   );
 }
 
-function formatCatalogue(catalogue: ReturnType<typeof buildCatalogue>): string[] {
-  const groupBySystem = <T extends { system: string }>(items: T[]) =>
-    Map.groupBy(items, ({ system }) => system);
-  const rulesBySystem = groupBySystem(catalogue.rules);
+function formatCatalogue(system: NamedSystem): string[] {
+  const { properties, rules, mutants } = buildCatalogue([system]);
+  const describeMutant = ({ breaks, harmless }: (typeof mutants)[number]) =>
+    breaks + (harmless ? pc.dim(' (harmless)') : '');
   return [
-    ...[...groupBySystem(catalogue.properties)].flatMap(([system, properties]) => [
-      ...formatSection(`properties of ${system}`, properties, ({ statement }) => statement),
-      pc.bold(`rules of ${system}`),
-      `  ${(rulesBySystem.get(system) ?? []).map(({ name }) => name).join(', ')}`,
-      '',
-    ]),
-    ...[...groupBySystem(catalogue.mutants)].flatMap(([system, mutants]) =>
-      formatSection(
-        `mutants of ${system}`,
-        mutants,
-        (mutant) => mutant.breaks + (mutant.harmless ? pc.dim(' (harmless)') : ''),
-      ),
-    ),
+    ...formatSection(`properties of ${system.name}`, properties, ({ statement }) => statement),
+    pc.bold(`rules of ${system.name}`),
+    `  ${rules.map(({ name }) => name).join(', ')}`,
+    '',
+    ...(mutants.length > 0 ? formatSection(`mutants of ${system.name}`, mutants, describeMutant) : []),
   ];
 }
 

@@ -1,7 +1,7 @@
 /** `synod replay` for the report of a check of external programs. */
 
 import { replayPrograms } from '../../conformance/frame.ts';
-import type { CallOptions, ProgramKind, Replay, SavedViolation, Trace } from '../../conformance/index.ts';
+import type { ProgramKind, Replay, SavedViolation, Trace } from '../../conformance/index.ts';
 import { searchDesignPrograms } from '../../conformance/kinds/design-programs.ts';
 import { sampleLogServers } from '../../conformance/kinds/log-servers.ts';
 import { searchPaxosRoles } from '../../conformance/kinds/paxos-roles.ts';
@@ -17,23 +17,22 @@ function selectKind(system: string, run: RunOptions): ProgramKind {
   return (system === 'raft' ? sampleRaftServers : sampleLogServers)({ commands: run.server });
 }
 
-const getCallOptions = (run: RunOptions): CallOptions => getExternalCallLimits({ ...run, quiet: true });
-
-export const replayGivenPrograms = (
+/**
+ * With `--verbose`, also returns what each server has done in each step.
+ *
+ * @param design the system that declares the programs, unless options name them
+ */
+export async function replayWithPrograms(
   saved: SavedViolation,
   run: RunOptions,
   locate: PlaceFormatter,
-): Promise<Replay> => replayPrograms(selectKind(saved.system, run), saved, getCallOptions(run), locate);
-
-export const replayDesignPrograms = (
-  design: AnySystem,
-  saved: SavedViolation,
-  run: RunOptions,
-  locate: PlaceFormatter,
-): Promise<Replay> => replayPrograms(searchDesignPrograms(design), saved, getCallOptions(run), locate);
-
-export function traceGivenServers({ system, replayed, steps }: Replay, run: RunOptions): Promise<Trace> {
-  const programs = { commands: run.server ?? [], callOptions: getCallOptions(run) };
-  const servers = system.actors.map((actor) => actor.name);
-  return traceServers(programs, servers, replayed?.steps ?? steps);
+  design?: AnySystem,
+): Promise<{ replay: Replay; trace?: Trace }> {
+  const callOptions = getExternalCallLimits({ ...run, quiet: true });
+  const kind = design ? searchDesignPrograms(design) : selectKind(saved.system, run);
+  const replay = await replayPrograms(kind, saved, callOptions, locate);
+  if (!run.server || !run.verbose) return { replay };
+  const servers = replay.system.actors.map((actor) => actor.name);
+  const { steps } = replay.replayed ?? replay;
+  return { replay, trace: await traceServers({ commands: run.server, callOptions }, servers, steps) };
 }

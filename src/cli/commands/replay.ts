@@ -61,12 +61,8 @@ export async function runReplay(file: string, options: Record<string, unknown>):
     );
   if (run.verbose && !run.server) throw new InputError('--verbose: requires --server');
 
-  const { replay, subject, trace } = await replayReport(
-    report,
-    run,
-    locate,
-    /* hasPrograms */ given.length > 0,
-  );
+  const hasPrograms = given.length > 0;
+  const { replay, subject, trace } = await replayReport(report, run, locate, hasPrograms);
   const { replayed, system } = replay;
   const declared = system.properties.find(({ name }) => name === report.counterexample.property);
   // A check skips such a property, but the saved report may come from a release that did not.
@@ -77,7 +73,7 @@ export async function runReplay(file: string, options: Record<string, unknown>):
 
   const result = toReplayResult(replay, report.counterexample.steps.length);
   const summary = formatReplaySummary(result, `the current ${subject}`, report.counterexample.property);
-  const guiltyAnswers = findCause(report, replay, /* hasPrograms */ given.length > 0);
+  const guiltyAnswers = findCause(report, replay, hasPrograms);
   const conclusion = [...formatCause({ guiltyAnswers }), summary];
   if (run.json) printJson({ ...result, ...(trace && { trace }) });
   else if (trace)
@@ -99,12 +95,7 @@ export async function runReplay(file: string, options: Record<string, unknown>):
     );
   else print(summary);
   if (run.open && replayed)
-    await openReport(
-      { ...report, counterexample: replayed, guiltyAnswers },
-      system,
-      locate,
-      given.length > 0,
-    );
+    await openReport({ ...report, counterexample: replayed, guiltyAnswers }, system, locate, hasPrograms);
   return EXIT_STATUS_BY_OUTCOME[result.outcome];
 }
 
@@ -114,13 +105,11 @@ async function replayReport(
   locate: PlaceFormatter,
   hasPrograms: boolean,
 ): Promise<{ replay: Replay; subject: string; trace?: Trace | undefined }> {
-  const importPrograms = () => import('./replay-programs.ts');
-  if (hasPrograms) {
-    const { replayGivenPrograms, traceGivenServers } = await importPrograms();
-    const replay = await replayGivenPrograms(report, run, locate);
-    const trace = run.verbose ? await traceGivenServers(replay, run) : undefined;
-    return { replay, subject: run.server ? 'servers' : 'programs', trace };
-  }
+  const withPrograms = async (design?: AnySystem) => ({
+    ...(await (await import('./replay-programs.ts')).replayWithPrograms(report, run, locate, design)),
+    subject: run.server ? 'servers' : 'programs',
+  });
+  if (hasPrograms) return await withPrograms();
   const { system, source } = await rebuildReportedSystem(report, locate);
   const { counterexample, configuration } = report;
   const { module } = configuration;
@@ -133,11 +122,7 @@ async function replayReport(
     };
   }
   return await withModuleErrors(module, async () => {
-    if (filterProgramActors(system.actors).length > 0)
-      return {
-        replay: await (await importPrograms()).replayDesignPrograms(system, report, run, locate),
-        subject: 'programs',
-      };
+    if (filterProgramActors(system.actors).length > 0) return await withPrograms(system);
     const replay = await withLoopWatchdog({}, () => replayDesign({ system, source }, report));
     return { replay, subject: 'specification' };
   });
