@@ -5,7 +5,7 @@ import { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { streamBackup } from '../node/backup.ts';
 import { type RestoreProgress, RestoreStep, takeRestoreStep } from '../node/restore.ts';
-import { formatError } from '../resp/errors.ts';
+import { describeFailure } from '../resp/errors.ts';
 import { REQUEST_LIMITS } from '../resp/reader.ts';
 import { MAX_KEY_BYTES } from '../resp/words.ts';
 import type { PermitVerifier } from './permit.ts';
@@ -57,6 +57,6 @@ export async function handleBackupOrRestore(
     'refused' in result &&
     (result.refused.kind === 'store-full' || result.refused.kind === 'too-large')
   )
-    response.end(JSON.stringify({ error: formatError(result.refused) }));
+    response.end(JSON.stringify({ error: describeFailure(result) }));
   else response.writeHead(503).end();
 }

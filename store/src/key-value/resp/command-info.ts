@@ -1,6 +1,6 @@
 /** Builds the reply to the Redis command COMMAND, which describes the commands that the server supports. */
 import type { KeyCommand } from './commands.ts';
-import { Refused } from './errors.ts';
+import { unknownSubcommand } from './errors.ts';
 import {
   encodeArray,
   encodeBulkString,
@@ -45,7 +45,7 @@ function selectDescriptions(
     case 'info':
       return encodeArray(names.map((name) => descriptions.get(name.toLowerCase()) ?? encodeNull(protocol)));
     default:
-      throw new Refused({ kind: 'unknown-subcommand', command: 'COMMAND', subcommand });
+      throw unknownSubcommand('COMMAND', subcommand);
   }
 }
 

@@ -8,7 +8,8 @@
 
 import type { StoreCommand } from '../machine/commands.ts';
 import { isInt64 } from '../machine/int64.ts';
-import { Refused } from './errors.ts';
+import type { StoreReply } from '../machine/reply.ts';
+import { Refused, syntaxError, wrongArity } from './errors.ts';
 import { createTtlEncoder, parseExpire } from './expiry.ts';
 import {
   ENCODED_OK,
@@ -17,11 +18,12 @@ import {
   encodeInteger,
   encodeNull,
   encodeReplyAsInteger,
+  type RespVersion,
 } from './reply.ts';
 import type { ReplyEncoder, Translation } from './request.ts';
 import { parseScan } from './scan.ts';
 import { parseCondition, parsePositiveMilliseconds, parseSet } from './set.ts';
-import { parseIntegerArgument, syntaxError, validateKey, wrongArity } from './words.ts';
+import { parseIntegerArgument, validateKey } from './words.ts';
 
 /**
  * A Redis command on keys. `arity`, `flags` and `keys` have the meaning that they have in the reply to
@@ -157,7 +159,7 @@ function parseDel(args: readonly string[]): StoreCommand {
 
 function createAddCommand(key: string, by: bigint): StoreCommand {
   // Only DECRBY can get here with a value out of range: the negation of -2^63 does not fit into 64 bits.
-  if (!isInt64(by)) throw new Refused({ kind: 'decrement-overflow' });
+  if (!isInt64(by)) throw new Refused('ERR decrement would overflow');
   return { op: 'add', key: validateKey(key), by: String(by) };
 }
 
@@ -175,7 +177,7 @@ export function matchesArity(arity: number, wordCount: number): boolean {
 }
 
 /** Encodes a reply of the store in the Redis protocol, for all commands that have no encoder of their own. */
-export const encodeReply: ReplyEncoder = (reply, { command: { op }, protocol }) => {
+export function encodeReply(reply: StoreReply, { op }: StoreCommand, protocol: RespVersion): string {
   if (reply === null) return encodeNull(protocol);
   if (typeof reply === 'number') return encodeInteger(reply);
   // The store returns a counter as text, but Redis clients expect an integer.
@@ -186,4 +188,4 @@ export const encodeReply: ReplyEncoder = (reply, { command: { op }, protocol }) 
       reply.map((value) => (value === null ? encodeNull(protocol) : encodeBulkString(value))),
     );
   return ENCODED_OK;
-};
+}

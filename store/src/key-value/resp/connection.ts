@@ -1,11 +1,13 @@
 import type { Socket } from 'node:net';
+import type { Log } from '../../node/contracts/interfaces.ts';
 import { MAX_REPLY_BYTES, type StoreCommand } from '../machine/commands.ts';
 import { estimateStringBytes } from '../machine/sizes.ts';
 import type { RequestResult, StoreFull } from '../node/request-failure.ts';
-import { encodeError, Refused, toRespError } from './errors.ts';
+import { describeFailure, REPLIES_TOO_LONG, Refused } from './errors.ts';
 import type { MemoryBudget, MemoryHolder } from './memory.ts';
 import { nextPortion } from './portion.ts';
 import { HttpRequestError, ProtocolError, RequestReader } from './reader.ts';
+import { encodeError } from './reply.ts';
 import {
   buildReply,
   countFinishedReplyBytes,
@@ -31,14 +33,10 @@ export interface ServerHooks {
   readonly replyLengths: (commands: readonly StoreCommand[]) => readonly number[];
   /** The memory budget that all connections share. */
   readonly memory: MemoryBudget;
-  /** The server's counters of all requests, and of the requests that were refused while they were parsed. */
-  readonly counts: { requests: number; refused: number };
-  /** Called when a client has violated the protocol, which ends its connection. */
-  readonly onProtocolError: (error: ProtocolError) => void;
-  /** Called when the connection has been closed to free the memory that its client was holding. */
-  readonly onEvicted: (bytes: number) => void;
-  /** Called when the connection has been closed because of a bug in the server. */
-  readonly onInternalError: (error: unknown) => void;
+  /** The server's counters: see `ClientServer.counts`. */
+  readonly counts: { requests: number; refused: number; released: number };
+  /** Logs a problem, together with the client's address. */
+  readonly warn: Log;
 }
 
 /** A connection stops parsing ahead once its pending requests reach one of these two limits. */
@@ -57,10 +55,13 @@ const MEMORY_RETRY_DELAY_MS = 20;
  * could keep the client from reading the last reply, which may be the reason for the end.
  */
 const LINGER_MS = 1000;
-const REPLIES_TOO_LONG_ERROR = encodeError({
-  kind: 'transaction-replies-too-long',
-  maxBytes: MAX_REPLY_BYTES,
-});
+const REPLIES_TOO_LONG_ERROR = encodeError(REPLIES_TOO_LONG);
+
+const HTTP_REQUEST_WARNING =
+  'closed a connection that sent an HTTP request to the client port: a web page may have tried to send commands';
+const EVICTION_WARNING =
+  'clients hold more memory than they may (settings.clientBytes, or less with a small heap): a stalled connection is closed';
+const DEFECT_WARNING = 'closed a client connection because of a defect in Synod: please report it';
 
 /**
  * The connection of one Redis client. It parses the client's requests, submits them to the store in order,
@@ -136,7 +137,8 @@ export class Connection implements MemoryHolder {
     // A client that is waiting for the server is not to blame for the delay.
     if (this.isBusy) return false;
     this.socket.destroy();
-    this.server.onEvicted(bytes);
+    this.server.counts.released++;
+    this.server.warn(EVICTION_WARNING, { bytes });
     return true;
   }
 
@@ -163,7 +165,7 @@ export class Connection implements MemoryHolder {
       action();
     } catch (error) {
       this.socket.destroy();
-      this.server.onInternalError(error);
+      this.server.warn(DEFECT_WARNING, { error: error instanceof Error ? error.stack : String(error) });
     }
   }
 
@@ -242,10 +244,11 @@ export class Connection implements MemoryHolder {
    * An HTTP request gets no reply at all.
    */
   private handleParseError(error: Refused | ProtocolError): string {
-    if (error instanceof Refused) return encodeError(error.reason);
+    if (error instanceof Refused) return encodeError(error.message);
     this.ignoresInput = true;
-    this.server.onProtocolError(error);
-    return error instanceof HttpRequestError ? '' : encodeError({ kind: 'protocol', detail: error.message });
+    if (!(error instanceof HttpRequestError)) return encodeError(`ERR Protocol error: ${error.message}`);
+    this.server.warn(HTTP_REQUEST_WARNING, {});
+    return '';
   }
 
   /**
@@ -310,7 +313,7 @@ export class Connection implements MemoryHolder {
       // If not even the first request is complete, it is a transaction whose replies exceed the size limit.
       this.sendReplies(encodedReplies.length > 0 ? encodedReplies : [REPLIES_TOO_LONG_ERROR]);
     } else {
-      const error = toRespError(result);
+      const error = describeFailure(result);
       this.sendReplies(this.pending.slice(0, portion.length).map((request) => failRequest(request, error)));
     }
   }
@@ -320,9 +323,10 @@ export class Connection implements MemoryHolder {
    * command needs room, so this method rejects only the requests with such commands. The other requests
    * remain pending, and are submitted again.
    */
-  private rejectGrowingRequests(error: StoreFull): void {
+  private rejectGrowingRequests(refused: StoreFull): void {
     this.replyBytes = 0;
-    const growing = new Set(error.growing);
+    const growing = new Set(refused.growing);
+    const error = describeFailure({ refused });
     this.pending = this.pending.map((request) =>
       getStoreCommands(request).some((command) => growing.has(command))
         ? rejectRequest(request, error)

@@ -1,7 +1,7 @@
 /** Parses the Redis commands EXPIRE and PEXPIRE, and encodes the replies to TTL and PTTL. */
 
 import type { StoreCommand } from '../machine/commands.ts';
-import { Refused } from './errors.ts';
+import { Refused, truncateWord } from './errors.ts';
 import { encodeInteger } from './reply.ts';
 import type { ReplyEncoder } from './request.ts';
 import { parseMilliseconds } from './set.ts';
@@ -18,16 +18,13 @@ export function parseExpire(args: readonly string[], msPerUnit: 1 | 1000, comman
   for (const option of options) {
     const upperCaseOption = option.toUpperCase();
     if (upperCaseOption === 'GT' || upperCaseOption === 'LT')
-      throw new Refused({
-        kind: 'unsupported-option',
-        command: commandName.toUpperCase(),
-        option: upperCaseOption,
-      });
+      throw new Refused(`ERR the option ${upperCaseOption} of ${commandName.toUpperCase()} is not supported`);
     if (upperCaseOption !== 'NX' && upperCaseOption !== 'XX')
-      throw new Refused({ kind: 'unknown-option', option });
+      throw new Refused(`ERR Unsupported option ${truncateWord(option)}`);
     conditions.add(upperCaseOption);
   }
-  if (conditions.size > 1) throw new Refused({ kind: 'conflicting-expire-options' });
+  if (conditions.size > 1)
+    throw new Refused('ERR NX and XX, GT or LT options at the same time are not compatible');
 
   // `leased` says whether the key must already have a lease, and `lasts` is the new duration in milliseconds.
   const leaseCondition = conditions.size === 0 ? {} : { leased: conditions.has('XX') };

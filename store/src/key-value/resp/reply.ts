@@ -17,7 +17,7 @@ export const encodeSimpleString = (text: string): string => `+${text}${CRLF}`;
 /**
  * Encodes an error. The first word of the text, in capitals, is the error code. Line breaks become spaces.
  */
-export const encodeErrorText = (text: string): string => `-${text.replaceAll(/[\r\n]+/g, ' ')}${CRLF}`;
+export const encodeError = (text: string): string => `-${text.replaceAll(/[\r\n]+/g, ' ')}${CRLF}`;
 
 export const encodeInteger = (value: number | string): string => `:${value}${CRLF}`;
 

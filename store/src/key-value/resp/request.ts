@@ -5,20 +5,13 @@
 
 import type { StoreCommand } from '../machine/commands.ts';
 import { isError, type StoreReply } from '../machine/reply.ts';
-import { encodeError, type RespError } from './errors.ts';
-import { encodeArray, encodeErrorText, type RespVersion } from './reply.ts';
-
-/** The information, apart from the store's reply, that is needed to encode the reply to a command. */
-export interface ReplyContext {
-  readonly command: StoreCommand;
-  readonly protocol: RespVersion;
-}
+import { encodeArray, encodeError } from './reply.ts';
 
 /**
  * Encodes a reply of the store for the client. It is never called for an error, or for a command of a
  * transaction that the store skipped because a watched key had changed.
  */
-export type ReplyEncoder = (reply: StoreReply, context: ReplyContext) => string;
+export type ReplyEncoder = (reply: StoreReply) => string;
 
 /**
  * The store command that a Redis request translates to. `encode` is absent if the default encoding applies.
@@ -41,14 +34,12 @@ export type ParsedRequest =
     }
   | {
       readonly command: StoreCommand;
-      readonly encode: (reply: StoreReply) => string;
-      /** Called instead of `encode` if the store refuses the command, or if its outcome is unknown. */
-      readonly onFailure?: () => void;
+      readonly encode: ReplyEncoder;
       /**
-       * If set, this reply is sent instead of an error after such a failure, because the failure does not
-       * matter to the client.
+       * Called instead of `encode` if the store refuses the command, or if its outcome is unknown. Returns the reply to
+       * send instead of an error, if the failure does not matter to the client.
        */
-      readonly fallbackReply?: string;
+      readonly onFailure?: () => string | undefined;
     }
   | {
       /** The requests that were queued between MULTI and EXEC. */
@@ -92,19 +83,18 @@ export function buildReply(request: ParsedRequest, replies: Iterator<StoreReply>
     return abortedReply;
   }
   const reply: StoreReply = replies.next().value ?? null;
-  return isError(reply) ? encodeErrorText(reply.error) : request.encode(reply);
+  return isError(reply) ? encodeError(reply.error) : request.encode(reply);
 }
 
 /**
  * Builds the reply to a request whose commands the store has refused, or has not replied to in time. A
  * request without store commands is not affected, and gets its normal reply.
  */
-export function failRequest(request: ParsedRequest, error: RespError): string {
+export function failRequest(request: ParsedRequest, error: string): string {
   if ('reply' in request) return request.reply;
   if ('transaction' in request)
     return getStoreCommands(request).length === 0 ? buildReply(request, [].values()) : encodeError(error);
-  request.onFailure?.();
-  return request.fallbackReply ?? encodeError(error);
+  return request.onFailure?.() ?? encodeError(error);
 }
 
 /**
@@ -112,7 +102,7 @@ export function failRequest(request: ParsedRequest, error: RespError): string {
  * the watches, so the client gets that reply even if the command fails.
  */
 export function createUnwatchRequest(command: StoreCommand, reply: string): ParsedRequest {
-  return { command, encode: () => reply, fallbackReply: reply };
+  return { command, encode: () => reply, onFailure: () => reply };
 }
 
 /**
@@ -120,7 +110,7 @@ export function createUnwatchRequest(command: StoreCommand, reply: string): Pars
  * its `unwatch` command is kept, with `guards` (the number of following commands that a changed key would
  * cancel) set to 0.
  */
-export function rejectRequest(request: ParsedRequest, error: RespError): ParsedRequest {
+export function rejectRequest(request: ParsedRequest, error: string): ParsedRequest {
   if ('command' in request) return { reply: failRequest(request, error) };
   const guard = 'transaction' in request ? request.guard : undefined;
   if (guard?.op !== 'unwatch') return { reply: encodeError(error) };

@@ -4,11 +4,11 @@
  */
 
 import { CURSOR_END } from '../machine/map.ts';
-import { Refused } from './errors.ts';
+import { Refused, syntaxError } from './errors.ts';
 import { compileGlob } from './glob.ts';
 import { encodeArray, encodeBulkString } from './reply.ts';
 import type { Translation } from './request.ts';
-import { parseIntegerArgument, syntaxError } from './words.ts';
+import { parseIntegerArgument } from './words.ts';
 
 const DEFAULT_COUNT = 10;
 /** A larger COUNT is reduced to this value and not refused, since COUNT is only a hint. */
@@ -22,7 +22,7 @@ const MAX_MATCH_WORK = 4_000_000;
 /** Parses `SCAN cursor [MATCH pattern] [COUNT count] [TYPE type]`. */
 export function parseScan([cursor = '', ...options]: readonly string[]): Translation {
   // Every cursor that the store hands out is below `CURSOR_END`.
-  if (!/^\d+$/.test(cursor) || Number(cursor) >= CURSOR_END) throw new Refused({ kind: 'invalid-cursor' });
+  if (!/^\d+$/.test(cursor) || Number(cursor) >= CURSOR_END) throw new Refused('ERR invalid cursor');
 
   let pattern = '*';
   let count = DEFAULT_COUNT;
@@ -39,7 +39,7 @@ export function parseScan([cursor = '', ...options]: readonly string[]): Transla
   }
 
   if (pattern.length > MAX_PATTERN_BYTES)
-    throw new Refused({ kind: 'pattern-too-long', bytes: pattern.length, maxBytes: MAX_PATTERN_BYTES });
+    throw new Refused(`ERR a pattern of ${pattern.length} bytes; at most ${MAX_PATTERN_BYTES}`);
   const bytes = Math.min(MAX_PAGE_BYTES, Math.floor(MAX_MATCH_WORK / pattern.length));
   return {
     command: { op: 'scan', cursor: Number(cursor), count, bytes },

@@ -7,8 +7,8 @@
  */
 
 import { createHash } from 'node:crypto';
-import { encodeError, Refused } from './errors.ts';
-import { encodeInteger, encodeReplyAsInteger } from './reply.ts';
+import { invalidExpireTime, Refused } from './errors.ts';
+import { encodeError, encodeInteger, encodeReplyAsInteger } from './reply.ts';
 import type { Translation } from './request.ts';
 import { parseMilliseconds, parsePositiveMilliseconds } from './set.ts';
 import { validateKey } from './words.ts';
@@ -62,10 +62,9 @@ function ifOwner(
       return action({ ...call, value }, context);
     } catch (error) {
       if (!(error instanceof Refused)) throw error;
-      const { reason } = error;
       return {
         command: { op: 'get', key },
-        encode: (reply) => (reply === value ? encodeError(reason) : encodeInteger(0)),
+        encode: (reply) => (reply === value ? encodeError(error.message) : encodeInteger(0)),
       };
     }
   };
@@ -73,7 +72,7 @@ function ifOwner(
 
 /** Takes a lock that is free, like `SET key value NX PX duration`. */
 const acquireScript: Script = ({ key, value, duration }) => {
-  if (value === undefined) throw new Refused({ kind: 'script-arguments-missing' });
+  if (value === undefined) throw new Refused('ERR the script needs a value and a duration');
   return {
     command: {
       op: 'put',
@@ -105,8 +104,7 @@ const extendScript = ifOwner(({ key, value, duration, replaceTtl }, { remainingL
   if (replaceTtl !== '0') return { command: lease };
   // `rest` identifies the key's current lease and its time left, to which the store adds `lasts`.
   const rest = remainingLease(key) ?? UNKNOWN_LEASE;
-  if (!Number.isSafeInteger(lasts + rest.left))
-    throw new Refused({ kind: 'invalid-expire-time', command: 'pexpire' });
+  if (!Number.isSafeInteger(lasts + rest.left)) throw invalidExpireTime('pexpire');
   return { command: { op: 'extend', key, equals: value, lasts, rest } };
 });
 
@@ -191,7 +189,10 @@ export class ScriptCache {
    */
   load(text: string): string {
     const script = knownScripts[sha1(normalizeScript(text))];
-    if (!script) throw new Refused({ kind: 'unsupported-script' });
+    if (!script)
+      throw new Refused(
+        "ERR this script is not supported: the store runs no Lua, and knows only scripts of common lock libraries; 'DELEX key IFEQ value' releases a lock",
+      );
     const digest = sha1(text);
     // Dropping scripts is harmless: a client that gets NOSCRIPT sends the text again.
     if (this.loaded.size >= MAX_LOADED_SCRIPTS) this.loaded.clear();
@@ -219,8 +220,9 @@ export class ScriptCache {
     context: ScriptContext,
   ): Translation {
     const script = this.loaded.get(digest.toLowerCase());
-    if (!script) throw new Refused({ kind: 'script-not-loaded' });
-    if (count !== '1' || key === undefined) throw new Refused({ kind: 'script-key-count', count });
+    if (!script) throw new Refused('NOSCRIPT No matching script. Please use EVAL.');
+    if (count !== '1' || key === undefined)
+      throw new Refused(`ERR a script with ${count} keys: expected a lock of one key`);
     const [value, duration = '', replaceTtlArgument] = args;
     const { command, encode = encodeReplyAsInteger } = script(
       { key: validateKey(key), value, duration, replaceTtl: replaceTtlArgument },

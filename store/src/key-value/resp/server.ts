@@ -12,9 +12,8 @@ import { Listener } from '../../node/net/listener.ts';
 import { isLoopback } from '../../node/net/loopback.ts';
 import type { Address, TlsCredentials } from '../../node/net/transport.ts';
 import { Connection, type ServerHooks } from './connection.ts';
-import { encodeError } from './errors.ts';
 import { MemoryBudget } from './memory.ts';
-import { HttpRequestError } from './reader.ts';
+import { encodeError } from './reply.ts';
 import { ScriptCache } from './scripts.ts';
 import { Session, type SessionOptions } from './session.ts';
 
@@ -30,13 +29,8 @@ export interface ClientServerOptions extends SessionOptions, Pick<ServerHooks, '
   readonly warn?: Log;
 }
 
-const HTTP_REQUEST_WARNING =
-  'closed a connection that sent an HTTP request to the client port: a web page may have tried to send commands';
 export const PROTECTED_WARNING =
   'clients on other machines are refused: set "password" in the configuration, to false if none is needed';
-const EVICTION_WARNING =
-  'clients hold more memory than they may (settings.clientBytes, or less with a small heap): a stalled connection is closed';
-const DEFECT_WARNING = 'closed a client connection because of a defect in Synod: please report it';
 
 /** The minimum time between two warnings with the same message. */
 const WARNING_INTERVAL_MS = 60_000;
@@ -113,23 +107,24 @@ export class ClientServer {
     clearTimeout(graceTimer);
   }
 
+  /** Returns the error for a client that must not connect. */
+  private findRefusal({ remoteAddress }: Socket): string | undefined {
+    if (this.connections.size >= this.maxConnections) return 'ERR max number of clients reached';
+    if (!this.options.isProtected || isLoopback(remoteAddress ?? '')) return undefined;
+    this.warn(PROTECTED_WARNING, { remoteAddress });
+    return 'DENIED this node has no password, so it serves only clients on its own machine: set "password" in its configuration, to false if everybody who can reach the node may read and write the store';
+  }
+
   private accept(socket: Socket): void {
     // A client may close its sending side and still read replies. This is set per socket, so that closing
     // before the TLS handshake is complete still ends the connection.
     socket.allowHalfOpen = true;
-    if (this.connections.size >= this.maxConnections) {
-      socket.on('error', () => {}).write(encodeError({ kind: 'too-many-clients' }));
+    const refusal = this.findRefusal(socket);
+    if (refusal) {
+      socket.on('error', () => {}).write(encodeError(refusal));
       socket.destroySoon();
       return;
     }
-
-    if (this.options.isProtected && !isLoopback(socket.remoteAddress ?? '')) {
-      this.warn(PROTECTED_WARNING, { remoteAddress: socket.remoteAddress });
-      socket.on('error', () => {}).write(encodeError({ kind: 'protected-mode' }));
-      socket.destroySoon();
-      return;
-    }
-
     this.counts.connections++;
     socket.on('close', () => this.connections.delete(socket));
     // These options are set per socket, because a TLS server ignores them in its own options.
@@ -142,17 +137,7 @@ export class ClientServer {
       replyLengths,
       memory: this.memory,
       counts: this.counts,
-      onProtocolError: (error) => {
-        if (error instanceof HttpRequestError) this.warn(HTTP_REQUEST_WARNING, { remoteAddress, remotePort });
-      },
-      onEvicted: (bytes) => {
-        this.counts.released++;
-        this.warn(EVICTION_WARNING, { remoteAddress, remotePort, bytes });
-      },
-      onInternalError: (error) => {
-        const stack = error instanceof Error ? error.stack : String(error);
-        this.warn(DEFECT_WARNING, { remoteAddress, remotePort, error: stack });
-      },
+      warn: (message, details) => this.warn(message, { remoteAddress, remotePort, ...details }),
     });
     this.connections.set(socket, connection);
   }

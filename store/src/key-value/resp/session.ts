@@ -9,12 +9,13 @@ import { parseInt64 } from '../machine/int64.ts';
 import { createWatcherName } from '../node/watch-sweeper.ts';
 import { createCommandInfo } from './command-info.ts';
 import { encodeReply, type KeyCommand, keyCommands, matchesArity } from './commands.ts';
-import { encodeError, Refused } from './errors.ts';
+import { Refused, syntaxError, truncateWord, unknownSubcommand, wrongArity } from './errors.ts';
 import { formatInfo, type InfoSection } from './info.ts';
 import {
   ENCODED_OK,
   encodeArray,
   encodeBulkString,
+  encodeError,
   encodeInteger,
   encodeMap,
   encodeNull,
@@ -23,17 +24,11 @@ import {
   encodeUtf8Text,
   type RespVersion,
 } from './reply.ts';
-import {
-  createUnwatchRequest,
-  getStoreCommands,
-  type ParsedRequest,
-  type ReplyContext,
-  type Translation,
-} from './request.ts';
+import { createUnwatchRequest, getStoreCommands, type ParsedRequest, type Translation } from './request.ts';
 import { ScriptCache, type ScriptContext } from './scripts.ts';
 import { Transaction } from './transaction.ts';
 import { Watches } from './watches.ts';
-import { syntaxError, validateKey, wrongArity } from './words.ts';
+import { validateKey } from './words.ts';
 
 /** The settings of the server, and the information about the node, that all sessions share. */
 export interface SessionOptions {
@@ -115,11 +110,14 @@ export class Session {
     const name = commandWord.toLowerCase();
     const connectionCommand = Object.hasOwn(connectionCommands, name) ? connectionCommands[name] : undefined;
     if (!this.isAuthenticated && !connectionCommand?.allowedBeforeAuth)
-      throw new Refused({ kind: 'not-authenticated' });
+      throw new Refused('NOAUTH Authentication required.');
 
     const keyCommand = Object.hasOwn(keyCommands, name) ? keyCommands[name] : undefined;
     const definition = connectionCommand ?? keyCommand;
-    if (!definition) throw new Refused({ kind: 'unknown-command', command: commandWord });
+    if (!definition)
+      throw new Refused(
+        `ERR unknown command '${truncateWord(commandWord)}': not supported; COMMAND lists the supported ones`,
+      );
     if (!matchesArity(definition.arity, args.length + 1)) {
       if (name === 'exec') return { runsImmediately: true, parse: () => this.abortMalformedExec() };
       throw wrongArity(name);
@@ -155,21 +153,21 @@ export class Session {
    * Creates the request for a store command. Its reply uses the current RESP version, even if a later HELLO
    * changes the version before the reply is sent.
    */
-  private createStoreRequest({ command, encode = encodeReply }: Translation): ParsedRequest {
-    const context: ReplyContext = { command, protocol: this.protocol };
-    return { command, encode: (reply) => encode(reply, context) };
+  private createStoreRequest({ command, encode }: Translation): ParsedRequest {
+    const { protocol } = this;
+    return { command, encode: encode ?? ((reply) => encodeReply(reply, command, protocol)) };
   }
 
   /** Handles WATCH. */
   watch(keys: readonly string[]): ParsedRequest {
-    if (this.transaction) return { reply: encodeError({ kind: 'watch-inside-multi' }) };
+    if (this.transaction) return { reply: encodeError('ERR WATCH inside MULTI is not allowed') };
     for (const key of keys) validateKey(key);
     this.watches ??= new Watches(createWatcherName(this.server.node));
     const { watches } = this;
     // There is no command if all keys are already watched.
     const command = watches.add(keys);
     if (!command) return { reply: ENCODED_OK };
-    const onFailure = () => {
+    const onFailure = (): undefined => {
       watches.hasFailed = true;
     };
     return { command, encode: () => ENCODED_OK, onFailure };
@@ -211,12 +209,12 @@ export class Session {
         this.scripts.clear();
         return { reply: ENCODED_OK };
       default:
-        throw new Refused({ kind: 'unknown-subcommand', command: 'SCRIPT', subcommand });
+        throw unknownSubcommand('SCRIPT', subcommand);
     }
   }
 
   multi(): ParsedRequest {
-    if (this.transaction) return { reply: encodeError({ kind: 'nested-multi' }) };
+    if (this.transaction) return { reply: encodeError('ERR MULTI calls can not be nested') };
     this.transaction = new Transaction();
     return { reply: ENCODED_OK };
   }
@@ -224,7 +222,8 @@ export class Session {
   /** Handles EXEC: ends the transaction, and returns its queued requests as one atomic request. */
   exec(): ParsedRequest {
     const transaction = this.endTransaction('EXEC');
-    if (transaction.isAborted) return this.unwatchAndReply(encodeError({ kind: 'transaction-aborted' }));
+    if (transaction.isAborted)
+      return this.unwatchAndReply(encodeError('EXECABORT Transaction discarded because of previous errors.'));
     const abortedReply = encodeNullArray(this.protocol);
     // After a failed WATCH, the store could miss a change of a key, so the transaction must not run.
     if (this.watches?.hasFailed) return this.unwatchAndReply(abortedReply);
@@ -246,7 +245,7 @@ export class Session {
       if (!(error instanceof Refused)) throw error;
       // The whole transaction is refused, but its watches still have to end.
       this.watches = watches;
-      return this.unwatchAndReply(encodeError(error.reason));
+      return this.unwatchAndReply(encodeError(error.message));
     }
   }
 
@@ -256,7 +255,9 @@ export class Session {
    */
   private abortMalformedExec(): ParsedRequest {
     this.transaction = null;
-    return this.unwatchAndReply(encodeError({ kind: 'exec-with-arguments' }));
+    return this.unwatchAndReply(
+      encodeError("EXECABORT Transaction discarded because of: wrong number of arguments for 'exec' command"),
+    );
   }
 
   discard(): ParsedRequest {
@@ -267,7 +268,7 @@ export class Session {
   /** Closes the open transaction and returns it. Throws `Refused` if no transaction is open. */
   private endTransaction(commandName: string): Transaction {
     const { transaction } = this;
-    if (!transaction) throw new Refused({ kind: 'without-multi', command: commandName });
+    if (!transaction) throw new Refused(`ERR ${commandName} without MULTI`);
     this.transaction = null;
     return transaction;
   }
@@ -289,7 +290,8 @@ export class Session {
     const isCorrect =
       expected !== undefined &&
       timingSafeEqual(sha256(password), sha256(Buffer.from(expected).toString('latin1')));
-    if (!isCorrect || user !== 'default') throw new Refused({ kind: 'wrong-password' });
+    if (!isCorrect || user !== 'default')
+      throw new Refused('WRONGPASS invalid username-password pair or user is disabled.');
     this.isAuthenticated = true;
   }
 
@@ -300,9 +302,9 @@ export class Session {
   hello(args: readonly string[]): ParsedRequest {
     const [version, ...options] = args;
     if (version !== undefined && parseInt64(version) === null)
-      throw new Refused({ kind: 'invalid-resp-version' });
+      throw new Refused('ERR Protocol version is not an integer or out of range');
     if (version !== undefined && version !== '2' && version !== '3')
-      throw new Refused({ kind: 'unsupported-resp-version' });
+      throw new Refused('NOPROTO unsupported protocol version');
 
     let name = this.clientName;
     while (options.length > 0) {
@@ -312,9 +314,12 @@ export class Session {
       else if (option === 'SETNAME' && options.length >= 1)
         name = validateClientName(options.shift() as string);
       // The error does not quote the unknown option, which may be the second half of a password with a space.
-      else throw new Refused({ kind: 'hello-syntax' });
+      else throw new Refused('ERR Syntax error in HELLO option');
     }
-    if (!this.isAuthenticated) throw new Refused({ kind: 'hello-not-authenticated' });
+    if (!this.isAuthenticated)
+      throw new Refused(
+        'NOAUTH HELLO must be called with the client already authenticated, otherwise the HELLO <proto> AUTH <user> <pass> option can be used to authenticate the client and select the RESP protocol version at the same time',
+      );
 
     this.clientName = name;
     if (version !== undefined) this.protocol = version === '3' ? 3 : 2;
@@ -348,7 +353,7 @@ export class Session {
       case 'id':
         return { reply: encodeInteger(this.id) };
       default:
-        throw new Refused({ kind: 'unknown-subcommand', command: 'CLIENT', subcommand });
+        throw unknownSubcommand('CLIENT', subcommand);
     }
   }
 
@@ -363,7 +368,8 @@ export class Session {
  * not.
  */
 function validateClientName(name: string): string {
-  if (/[^!-~]/.test(name)) throw new Refused({ kind: 'invalid-client-name' });
+  if (/[^!-~]/.test(name))
+    throw new Refused('ERR Client names cannot contain spaces, newlines or special characters.');
   return name;
 }
 
@@ -400,7 +406,10 @@ const connectionCommands: Readonly<Record<string, ConnectionCommand>> = {
     allowedBeforeAuth: true,
     run: (session, args) => {
       if (args.length > 2) throw syntaxError();
-      if (args.length === 1 && session.hasNoPassword) throw new Refused({ kind: 'no-password-configured' });
+      if (args.length === 1 && session.hasNoPassword)
+        throw new Refused(
+          'ERR AUTH <password> called without any password configured for the default user. Are you sure your configuration is correct?',
+        );
       const [user, password] = args.length === 2 ? args : ['default', args[0]];
       session.authenticate(user as string, password as string);
       return { reply: ENCODED_OK };
@@ -418,7 +427,7 @@ const connectionCommands: Readonly<Record<string, ConnectionCommand>> = {
     // Refuse another database when the command is queued. If SELECT failed only at EXEC, the later writes of
     // the transaction would go to database 0.
     validate: ([database]) => {
-      if (database !== '0') throw new Refused({ kind: 'unknown-database' });
+      if (database !== '0') throw new Refused('ERR DB index is out of range: there is one, 0');
     },
     run: () => ({ reply: ENCODED_OK }),
   },

@@ -2,10 +2,8 @@
 
 import { withoutUndefined } from '../../../../src/support/collections.ts';
 import type { Condition, StoreCommand } from '../machine/commands.ts';
-import { Refused } from './errors.ts';
-import { parseIntegerArgument, syntaxError, validateKey } from './words.ts';
-
-const invalidExpireTime = (command: string) => new Refused({ kind: 'invalid-expire-time', command });
+import { invalidExpireTime, Refused, syntaxError } from './errors.ts';
+import { parseIntegerArgument, validateKey } from './words.ts';
 
 /**
  * Parses a duration in seconds or milliseconds, and returns it in milliseconds. The result may be 0 or
@@ -36,7 +34,8 @@ export function parseCondition(option: string, nextWord: () => string): Conditio
   if (option === 'XX') return 'present';
   if (option === 'IFEQ') return { equals: nextWord() };
   if (option === 'IFNE') return { differs: nextWord() };
-  if (option === 'IFDEQ' || option === 'IFDNE') throw new Refused({ kind: 'unsupported-condition', option });
+  if (option === 'IFDEQ' || option === 'IFDNE')
+    throw new Refused(`ERR the option ${option} is not supported: use IFEQ or IFNE`);
   return undefined;
 }
 

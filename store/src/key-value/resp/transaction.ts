@@ -1,7 +1,8 @@
 import { MAX_REPLY_BYTES } from '../machine/commands.ts';
 import { estimateStringBytes } from '../machine/sizes.ts';
-import { encodeError, Refused } from './errors.ts';
+import { REPLIES_TOO_LONG, Refused } from './errors.ts';
 import { REQUEST_LIMITS } from './reader.ts';
+import { encodeError } from './reply.ts';
 import { countFinishedReplyBytes, type ParsedRequest } from './request.ts';
 
 /**
@@ -12,6 +13,9 @@ const MAX_SCANS = 256;
 
 /** The approximate memory of a queued request apart from its words: its command and the closures around it. */
 const REQUEST_OVERHEAD_BYTES = 256;
+
+const tooLarge = (limit: number, unit: string) =>
+  new Refused(`ERR a transaction of more than ${limit} ${unit}`);
 
 /**
  * The requests that a client has queued since MULTI. EXEC executes them atomically, or not at all. As in
@@ -38,16 +42,11 @@ export class Transaction {
     if (this.isAborted) return;
     this.queuedBytes += words.reduce((sum, word) => sum + word.length, 0);
     if (this.queuedBytes > REQUEST_LIMITS.maxRequestBytes)
-      throw new Refused({
-        kind: 'transaction-too-large',
-        limit: REQUEST_LIMITS.maxRequestBytes,
-        unit: 'bytes',
-      });
+      throw tooLarge(REQUEST_LIMITS.maxRequestBytes, 'bytes');
     // The limit on the words of one request also serves as the limit on the commands of a transaction.
-    if (this.queue.length === REQUEST_LIMITS.maxWords)
-      throw new Refused({ kind: 'transaction-too-large', limit: REQUEST_LIMITS.maxWords, unit: 'commands' });
+    if (this.queue.length === REQUEST_LIMITS.maxWords) throw tooLarge(REQUEST_LIMITS.maxWords, 'commands');
     if (words[0]?.toLowerCase() === 'scan' && ++this.scanCount > MAX_SCANS)
-      throw new Refused({ kind: 'transaction-too-large', limit: MAX_SCANS, unit: 'SCAN commands' });
+      throw tooLarge(MAX_SCANS, 'SCAN commands');
     this.queue.push(parse);
     this.heldBytes += estimateStringBytes(words) + REQUEST_OVERHEAD_BYTES;
   }
@@ -62,16 +61,14 @@ export class Transaction {
   /**
    * Parses all queued requests, in order. A request that is refused at this point becomes an error reply.
    *
-   * @throws Refused if a request has a command that some node may not know yet, or if the replies that
-   *   need no store command are too long. Either fails the transaction.
+   * @throws Refused if the replies that need no store command are too long, which fails the transaction
    */
   parseQueued(): ParsedRequest[] {
     let replyBytes = 0;
     return this.queue.map((parse) => {
       const request = parseOrReplyWithError(parse);
       replyBytes += countFinishedReplyBytes(request);
-      if (replyBytes > MAX_REPLY_BYTES)
-        throw new Refused({ kind: 'transaction-replies-too-long', maxBytes: MAX_REPLY_BYTES });
+      if (replyBytes > MAX_REPLY_BYTES) throw new Refused(REPLIES_TOO_LONG);
       return request;
     });
   }
@@ -81,7 +78,7 @@ function parseOrReplyWithError(parse: () => ParsedRequest): ParsedRequest {
   try {
     return parse();
   } catch (error) {
-    if (error instanceof Refused) return { reply: encodeError(error.reason) };
+    if (error instanceof Refused) return { reply: encodeError(error.message) };
     throw error;
   }
 }

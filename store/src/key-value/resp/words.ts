@@ -1,15 +1,7 @@
-/**
- * Validates the words of a Redis request (the command's name and its arguments), and creates the most common
- * errors for invalid arguments.
- */
+/** Validates the words of a Redis request, which are the command's name and its arguments. */
 
 import { parseInt64 } from '../machine/int64.ts';
 import { Refused } from './errors.ts';
-
-export const syntaxError = (): Refused => new Refused({ kind: 'syntax' });
-
-export const wrongArity = (commandName: string): Refused =>
-  new Refused({ kind: 'wrong-arity', command: commandName });
 
 /**
  * Parses an integer argument.
@@ -18,7 +10,7 @@ export const wrongArity = (commandName: string): Refused =>
  */
 export function parseIntegerArgument(word: string): bigint {
   const value = parseInt64(word);
-  if (value === null) throw new Refused({ kind: 'not-an-integer' });
+  if (value === null) throw new Refused('ERR value is not an integer or out of range');
   return value;
 }
 
@@ -31,6 +23,6 @@ export const MAX_KEY_BYTES = 16_384;
  */
 export function validateKey(key: string): string {
   if (key.length > MAX_KEY_BYTES)
-    throw new Refused({ kind: 'key-too-long', bytes: key.length, maxBytes: MAX_KEY_BYTES });
+    throw new Refused(`ERR a key of ${key.length} bytes; at most ${MAX_KEY_BYTES}`);
   return key;
 }

@@ -1,6 +1,8 @@
 import { expect, test } from 'vitest';
 import type { RequestFailure } from '../../../src/key-value/node/request-failure.ts';
-import { encodeError, Refused, type RespError, toRespError } from '../../../src/key-value/resp/errors.ts';
+import { describeFailure, Refused } from '../../../src/key-value/resp/errors.ts';
+import { parseExpire } from '../../../src/key-value/resp/expiry.ts';
+import { encodeError } from '../../../src/key-value/resp/reply.ts';
 import { Session } from '../../../src/key-value/resp/session.ts';
 
 test.each<[RequestFailure, string]>([
@@ -21,17 +23,17 @@ test.each<[RequestFailure, string]>([
     'UNKNOWN no answer in time; the command may have taken effect, or may yet',
   ],
 ])('the failure %j keeps its released reply', (failure, text) => {
-  expect(encodeError(toRespError(failure))).toBe(`-${text}\r\n`);
+  expect(encodeError(describeFailure(failure))).toBe(`-${text}\r\n`);
 });
 
 test('an error quotes at most 64 bytes of a word, on one line', () => {
-  expect(encodeError({ kind: 'unknown-option', option: `a\r\n${'b'.repeat(100)}` })).toBe(
-    `-ERR Unsupported option a ${'b'.repeat(61)}\r\n`,
-  );
+  const text = `ERR Unsupported option a\r\n${'b'.repeat(61)}`;
+  expect(() => parseExpire(['k', '1', `a\r\n${'b'.repeat(100)}`], 1, 'pexpire')).toThrow(new Refused(text));
+  expect(encodeError(text)).toBe(`-ERR Unsupported option a ${'b'.repeat(61)}\r\n`);
 });
 
 /** Parses a request inside MULTI, and returns the reason for a refusal. */
-function findRefusalInTransaction(words: readonly string[]): RespError | null {
+function findRefusalInTransaction(words: readonly string[]): string | null {
   const session = new Session(
     {
       node: 'n1',
@@ -46,14 +48,14 @@ function findRefusalInTransaction(words: readonly string[]): RespError | null {
     session.parse(words);
     return null;
   } catch (error) {
-    if (error instanceof Refused) return error.reason;
+    if (error instanceof Refused) return error.message;
     throw error;
   }
 }
 
-test.each<[string[], RespError | null]>([
-  [['GET'], { kind: 'wrong-arity', command: 'get' }],
-  [['APPEND', 'k', 'v'], { kind: 'unknown-command', command: 'APPEND' }],
+test.each<[string[], string | null]>([
+  [['GET'], "ERR wrong number of arguments for 'get' command"],
+  [['APPEND', 'k', 'v'], "ERR unknown command 'APPEND': not supported; COMMAND lists the supported ones"],
   // As in Redis, a wrong argument is reported only by EXEC.
   [['SET', 'k', 'v', 'NONSENSE'], null],
 ])('queueing %j in a transaction gives the refusal %j', (words, reason) => {

@@ -3,9 +3,9 @@ import { describe, expect, test } from 'vitest';
 import { budget } from '../../../../test/budget.ts';
 import type { StoreCommand } from '../../../src/key-value/machine/commands.ts';
 import { encodeReply } from '../../../src/key-value/resp/commands.ts';
-import { formatError, Refused } from '../../../src/key-value/resp/errors.ts';
+import { Refused } from '../../../src/key-value/resp/errors.ts';
 import { ProtocolError, RequestReader } from '../../../src/key-value/resp/reader.ts';
-import { buildReply, type ReplyContext } from '../../../src/key-value/resp/request.ts';
+import { buildReply } from '../../../src/key-value/resp/request.ts';
 import { Session } from '../../../src/key-value/resp/session.ts';
 
 const request = (...words: string[]) =>
@@ -123,7 +123,7 @@ describe('a session', () => {
       const understood = of.parse(words);
       return 'command' in understood ? understood.command : buildReply(understood, [][Symbol.iterator]());
     } catch (error) {
-      if (error instanceof Refused) return formatError(error.reason);
+      if (error instanceof Refused) return error.message;
       throw error;
     }
   };
@@ -282,11 +282,8 @@ describe('a session', () => {
 
   test('encodes replies in RESP2 and RESP3', () => {
     const get = { op: 'get' as const, key: 'k' };
-    const encode = (
-      command: StoreCommand,
-      of: Parameters<typeof encodeReply>[0],
-      protocol: ReplyContext['protocol'],
-    ) => encodeReply(of, { command, protocol });
+    const encode = (command: StoreCommand, of: Parameters<typeof encodeReply>[0], protocol: 2 | 3) =>
+      encodeReply(of, command, protocol);
     expect([encode(get, null, 2), encode(get, null, 3), encode(get, 'v', 2)]).toEqual([
       '$-1\r\n',
       '_\r\n',
