@@ -6,12 +6,7 @@ import { isServing, type NodeStatus, reachableVoters } from '../key-value/http/s
 import type { NodeConfig } from '../key-value/node/config.ts';
 import type { Addresses, NodeId } from '../node/contracts/interfaces.ts';
 import { KEEP_ALIVE } from '../node/net/connection.ts';
-import {
-  type ChangeRefusal,
-  describeChangeRefusal,
-  isConcurrentChange,
-} from '../node/runtime/change-refusal.ts';
-import type { MembershipChange } from '../node/runtime/members.ts';
+import { isConcurrentChange, type MembershipChange } from '../node/runtime/members.ts';
 import {
   CONNECT_GRACE_MS,
   findMajorityRefusal,
@@ -190,7 +185,7 @@ export class MembershipClient {
       if (isRequestDue && isServing(node.status)) {
         // A node may have failed since the last check, which is a likely reason for a lost request.
         const refusal = findVotersRefusal(node, desired.voters);
-        if (refusal) throw new ChangeRefusedError(describeChangeRefusal(refusal));
+        if (refusal) throw new ChangeRefusedError(refusal);
         requestedAt = Date.now();
         await this.requestChange(node, desired);
       }
@@ -234,8 +229,7 @@ export class MembershipClient {
 
       const refusal = findVotersRefusal(survey, voters);
       if (refusal) {
-        if (Date.now() - acceptableAt > CONNECT_GRACE_MS)
-          throw new ChangeRefusedError(describeChangeRefusal(refusal));
+        if (Date.now() - acceptableAt > CONNECT_GRACE_MS) throw new ChangeRefusedError(refusal);
         await sleep(POLL_INTERVAL_MS);
         continue;
       }
@@ -308,7 +302,7 @@ function describeNodes({ results }: Survey, ids: readonly NodeId[]): string {
 }
 
 /** Returns the reason why these voters could not decide, or null. The node that gets the request sees only its own links. */
-function findVotersRefusal({ status, results }: Survey, voters: readonly NodeId[]): ChangeRefusal | null {
+function findVotersRefusal({ status, results }: Survey, voters: readonly NodeId[]): string | null {
   const running = results.flatMap((other) => (other.status ? [other.id, ...other.status.connected] : []));
   const refusal = findMajorityRefusal(voters, status, running);
   if (refusal || voters.includes(status.id)) return refusal;

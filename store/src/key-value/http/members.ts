@@ -2,7 +2,6 @@
 
 import type { IncomingMessage } from 'node:http';
 import { computeMac, isSameProof } from '../../node/net/handshake.ts';
-import { describeChangeRefusal } from '../../node/runtime/change-refusal.ts';
 import { findChangeRefusal, MembershipChange } from '../../node/runtime/members.ts';
 import { findMajorityRefusal } from '../../node/runtime/running-majority.ts';
 import { readRequestBody } from './permit.ts';
@@ -41,7 +40,7 @@ export async function handleMembershipChange(
     ? findMajorityRefusal(requestedChange.voters, status, transport.runningPeers())
     : null;
   const refusal = findChangeRefusal(runtime.members, requestedChange) ?? majorityRefusal;
-  if (refusal !== null) return [409, describeChangeRefusal(refusal)];
+  if (refusal !== null) return [409, refusal];
   runtime.reconfigure(requestedChange);
   return [202, 'asked for'];
 }

@@ -7,7 +7,6 @@ import { z } from 'zod';
 import { InputError, parseInput } from '../../../../src/support/input-error.ts';
 import { type Addresses, HostAndPort, NodeId, parseHostAndPort } from '../contracts/interfaces.ts';
 import type { TcpTransport } from '../net/transport.ts';
-import { describeChangeRefusal } from '../runtime/change-refusal.ts';
 import { findChangeRefusal, type MembershipChange } from '../runtime/members.ts';
 import {
   CONNECT_GRACE_MS,
@@ -108,9 +107,9 @@ class Replacement {
     const { id } = this.newNode;
     this.checkAddress();
     const { change, needs, isJoin } = this.planStep();
-    const refusal = change && findChangeRefusal(runtime.members, change);
-    if (refusal && refusal.kind !== 'change-pending')
-      throw new InputError(`replace: ${describeChangeRefusal(refusal)}`);
+    // A pending change is only a reason to wait.
+    const refusal = change && runtime.members.inForce && findChangeRefusal(runtime.members, change);
+    if (refusal) throw new InputError(`replace: ${refusal}`);
     this.checkVoterCount();
     const canRemainingVotersDecide = this.checkRemainingVoters(now);
     this.giveWayToOtherCall(canRemainingVotersDecide);
@@ -203,8 +202,7 @@ class Replacement {
     // A node that is starting or cut off cannot tell which nodes run.
     const reachesMajority = findMajorityRefusal(voters, connections) === null;
     if (!refusal || !reachesMajority) this.acceptableAt = now;
-    else if (now - this.acceptableAt > CONNECT_GRACE_MS)
-      throw new Error(`replace: ${describeChangeRefusal(refusal)}`);
+    else if (now - this.acceptableAt > CONNECT_GRACE_MS) throw new Error(`replace: ${refusal}`);
     return refusal === null;
   }
 

@@ -20,7 +20,6 @@ import { majorities } from '../../../../spec/quorum.ts';
 import { tryParseJson } from '../../../../src/support/json.ts';
 import { Addresses, NodeId } from '../contracts/interfaces.ts';
 import { actorOf, nodeOf } from './actors.ts';
-import type { ChangeRefusal } from './change-refusal.ts';
 
 /**
  * A requested membership change: the new voters, all nodes with their addresses, and in `after` the slot of
@@ -125,6 +124,15 @@ export function encodeMembershipChange({ voters, nodes, after }: MembershipChang
   );
 }
 
+// A 409 response has no error code, so `synod reconfigure` recognizes some refusals by the body. These texts are
+// therefore part of the HTTP protocol, and must not change.
+const STALE_REQUEST = 'the nodes have been changed meanwhile';
+const CHANGE_PENDING = 'another change is under way';
+
+/** Returns whether the body of a 409 response reports a concurrent change, after which a retry can succeed. */
+export const isConcurrentChange = (body: string): boolean =>
+  body.startsWith(STALE_REQUEST) || body.startsWith(CHANGE_PENDING);
+
 /**
  * Returns the reason to refuse a membership change, or null if the change is allowed. A change may add or
  * remove at most one voter, and a new voter must already be a member.
@@ -132,7 +140,7 @@ export function encodeMembershipChange({ voters, nodes, after }: MembershipChang
 export function findChangeRefusal(
   members: Members,
   { voters, nodes, after }: MembershipChange,
-): ChangeRefusal | null {
+): string | null {
   const unlistedVoter = voters.find((node) => !Object.hasOwn(nodes, node));
   const addedVoters = voters.filter((node) => !members.voters.includes(node));
   const removedVoters = members.voters.filter((node) => !voters.includes(node));
@@ -140,12 +148,12 @@ export function findChangeRefusal(
     (node) => members.usedNames.has(node) && !members.nodes.has(node),
   );
 
-  if (after !== members.since) return { kind: 'stale-request' };
-  if (!members.inForce) return { kind: 'change-pending', inForceFromSlot: members.from };
-  if (unlistedVoter) return { kind: 'voter-not-listed', node: unlistedVoter };
-  if (addedVoters.length + removedVoters.length > 1) return { kind: 'several-voters-changed' };
-  if (reusedName) return { kind: 'name-reused', node: reusedName };
+  if (after !== members.since) return STALE_REQUEST;
+  if (!members.inForce) return `${CHANGE_PENDING}, in force from slot ${members.from} on`;
+  if (unlistedVoter) return `${unlistedVoter} is to vote, and is none of the nodes`;
+  if (addedVoters.length + removedVoters.length > 1) return 'one node at a time';
+  if (reusedName) return `${reusedName} was removed: no name is used again, and no disk under another`;
   const unjoinedVoter = addedVoters.find((node) => !members.nodes.has(node));
-  if (unjoinedVoter) return { kind: 'voter-not-joined', node: unjoinedVoter };
+  if (unjoinedVoter) return `${unjoinedVoter} cannot vote before it has joined`;
   return null;
 }

@@ -3,7 +3,6 @@
  * voters is refused instead of delayed, because a mistaken change would otherwise be made when the missing node returns.
  */
 import type { NodeId } from '../contracts/interfaces.ts';
-import type { ChangeRefusal } from './change-refusal.ts';
 
 /** A node that has just started gets this long to connect before a change is refused because of that node. */
 export const CONNECT_GRACE_MS = 1000;
@@ -32,8 +31,12 @@ export function findMajorityRefusal(
   voters: readonly NodeId[],
   { id, connected }: Connections,
   knownToRun: readonly NodeId[] = [],
-): ChangeRefusal | null {
+): string | null {
   const unreachable = listMissingForMajority(voters, (voter) => voter === id || connected.includes(voter));
-  const running = unreachable.filter((voter) => knownToRun.includes(voter));
-  return unreachable.length > 0 ? { kind: 'no-running-majority', node: id, unreachable, running } : null;
+  if (unreachable.length === 0) return null;
+  const peer = unreachable.find((voter) => knownToRun.includes(voter));
+  const advice = peer
+    ? `${peer} runs, but the link between ${id} and ${peer} does not work in both directions, so first check the peer address that each has for the other, and the network`
+    : 'first start or replace the nodes that are down, or correct their addresses';
+  return `the change would stop the cluster, because ${id} cannot reach ${unreachable.join(', ')}: ${advice}`;
 }

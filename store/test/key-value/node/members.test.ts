@@ -4,13 +4,9 @@ import { describe, expect, test } from 'vitest';
 import { encodeChange } from '../../../../spec/multi-paxos/reconfiguration.ts';
 import type { Addresses, NodeId } from '../../../src/node/contracts/interfaces.ts';
 import {
-  type ChangeRefusal,
-  describeChangeRefusal,
-  isConcurrentChange,
-} from '../../../src/node/runtime/change-refusal.ts';
-import {
   computeMembers,
   findChangeRefusal,
+  isConcurrentChange,
   type MembershipChange,
 } from '../../../src/node/runtime/members.ts';
 import { Cluster, get, set } from './cluster.ts';
@@ -58,19 +54,19 @@ describe('the members', () => {
     const four = ['n2', 'n3', 'n4', 'n5'];
     expect(ask(99, wanted(20, ['n2', 'n3', 'n4'], four))).toBeNull();
     expect(ask(99, wanted(20, ['n2', 'n3']))).toBeNull();
-    expect(ask(99, wanted(9, ['n2', 'n3']))).toEqual({ kind: 'stale-request' });
-    expect(ask(21, wanted(20, ['n2', 'n3']))).toEqual({ kind: 'change-pending', inForceFromSlot: 24 });
-    expect(ask(99, wanted(20, ['n2']))).toEqual({ kind: 'several-voters-changed' });
-    expect(ask(99, wanted(20, ['n3', 'n4', 'n5']))).toEqual({ kind: 'several-voters-changed' });
-    expect(ask(99, wanted(20, ['n2', 'n3', 'n4'], ['n1', ...four]))).toEqual({
-      kind: 'name-reused',
-      node: 'n1',
-    });
-    expect(ask(99, wanted(20, four))).toEqual({ kind: 'voter-not-joined', node: 'n5' });
-    expect(ask(99, { ...wanted(20, ['n2', 'n3']), nodes: placed(['n2']) })).toEqual({
-      kind: 'voter-not-listed',
-      node: 'n3',
-    });
+    expect(ask(99, wanted(9, ['n2', 'n3']))).toEqual('the nodes have been changed meanwhile');
+    expect(ask(21, wanted(20, ['n2', 'n3']))).toEqual(
+      'another change is under way, in force from slot 24 on',
+    );
+    expect(ask(99, wanted(20, ['n2']))).toEqual('one node at a time');
+    expect(ask(99, wanted(20, ['n3', 'n4', 'n5']))).toEqual('one node at a time');
+    expect(ask(99, wanted(20, ['n2', 'n3', 'n4'], ['n1', ...four]))).toEqual(
+      'n1 was removed: no name is used again, and no disk under another',
+    );
+    expect(ask(99, wanted(20, four))).toEqual('n5 cannot vote before it has joined');
+    expect(ask(99, { ...wanted(20, ['n2', 'n3']), nodes: placed(['n2']) })).toEqual(
+      'n3 is to vote, and is none of the nodes',
+    );
   });
 
   test('tolerate a change with missing or malformed addresses', () => {
@@ -85,16 +81,15 @@ describe('the members', () => {
   });
 });
 
-test.each<[ChangeRefusal, string]>([
-  [{ kind: 'stale-request' }, 'the nodes have been changed meanwhile'],
-  [{ kind: 'change-pending', inForceFromSlot: 24 }, 'another change is under way, in force from slot 24 on'],
-  [{ kind: 'voter-not-listed', node: 'n3' }, 'n3 is to vote, and is none of the nodes'],
-  [{ kind: 'several-voters-changed' }, 'one node at a time'],
-  [{ kind: 'name-reused', node: 'n1' }, 'n1 was removed: no name is used again, and no disk under another'],
-  [{ kind: 'voter-not-joined', node: 'n5' }, 'n5 cannot vote before it has joined'],
-])('the refused change %j keeps its released text', (refusal, text) => {
-  expect(describeChangeRefusal(refusal)).toBe(text);
-  expect(isConcurrentChange(text)).toBe(['stale-request', 'change-pending'].includes(refusal.kind));
+test.each([
+  ['the nodes have been changed meanwhile', true],
+  ['another change is under way, in force from slot 24 on', true],
+  ['n3 is to vote, and is none of the nodes', false],
+  ['one node at a time', false],
+  ['n1 was removed: no name is used again, and no disk under another', false],
+  ['n5 cannot vote before it has joined', false],
+])('whether the released refusal %j reports a concurrent change is %j', (text, isConcurrent) => {
+  expect(isConcurrentChange(text)).toBe(isConcurrent);
 });
 
 describe('a cluster', () => {
