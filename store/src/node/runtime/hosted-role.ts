@@ -24,7 +24,7 @@ export class HostedRole<
    */
   context: C;
   private readonly needsSync: (message: LogMessage) => boolean;
-  private readonly observe: RoleTransitionListener | undefined;
+  private readonly observe: RoleTransitionListener;
   state: S;
   /** The number of transitions that have changed the durable fields. */
   private changeCount = 0;
@@ -43,7 +43,7 @@ export class HostedRole<
     role: Role<C, S, E, LogMessage>,
     context: C,
     state: S,
-    observe?: RoleTransitionListener,
+    observe: RoleTransitionListener,
     needsSync: (message: LogMessage) => boolean = () => true,
   ) {
     this.role = role;
@@ -71,15 +71,7 @@ export class HostedRole<
     const send = isUseful ? produced.filter(isUseful) : produced;
     this.state = state;
     if (this.durableFields.some((field) => before[field] !== state[field])) this.changeCount++;
-    this.observe?.({
-      actor: this.id,
-      role: this.role.name,
-      rule,
-      event,
-      before,
-      after: state,
-      send: produced,
-    });
+    this.observe({ actor: this.id, rule, event, after: state, send: produced });
 
     if (this.changeCount === this.syncedCount) return send;
     pushAll(this.held, send.filter(this.needsSync));

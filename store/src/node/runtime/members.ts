@@ -20,6 +20,7 @@ import { majorities } from '../../../../spec/quorum.ts';
 import { tryParseJson } from '../../../../src/support/json.ts';
 import { Addresses, NodeId } from '../contracts/interfaces.ts';
 import { actorOf, nodeOf } from './actors.ts';
+import type { Settings } from './settings.ts';
 
 /**
  * A requested membership change: the new voters, all nodes with their addresses, and in `after` the slot of
@@ -55,15 +56,19 @@ export interface Members {
   readonly maxVoterCount: number;
 }
 
-/** The initial nodes, and the number of slots until a change is in force. */
-export interface InitialMembership {
-  readonly first: readonly NodeId[];
-  readonly changesAfter: number;
+/** What a node knows about its cluster from its configuration. */
+export interface ClusterOptions {
+  readonly id: NodeId;
+  /** The initial nodes of the cluster. */
+  readonly nodes: readonly NodeId[];
+  /** Further nodes that have joined or will join. The node learns of others from the replicated log. */
+  readonly others?: readonly NodeId[];
+  readonly settings: Pick<Settings, 'window' | 'changesAfter'>;
 }
 
 /** Computes the membership that results from the changes in the slots up to `applied`. */
 export function computeMembers(
-  { first, changesAfter }: InitialMembership,
+  { nodes: first, settings: { changesAfter } }: ClusterOptions,
   allChanges: readonly Change[],
   applied: number,
 ): Members {

@@ -2,18 +2,7 @@ import type { ReplicaState } from '../../../../spec/multi-paxos/full/states.ts';
 import { cachedChangesIn, effectiveChanges } from '../../../../spec/multi-paxos/reconfiguration.ts';
 import type { NodeId } from '../contracts/interfaces.ts';
 import { type ClusterActors, clusterActors } from './actors.ts';
-import { computeMembers, type Members } from './members.ts';
-import type { Settings } from './settings.ts';
-
-/** What a node knows about its cluster from its configuration. */
-interface MembershipOptions {
-  readonly id: NodeId;
-  /** The initial nodes of the cluster. */
-  readonly nodes: readonly NodeId[];
-  /** Further nodes that the configuration lists. */
-  readonly others?: readonly NodeId[];
-  readonly settings: Pick<Settings, 'changesAfter'>;
-}
+import { type ClusterOptions, computeMembers, type Members } from './members.ts';
 
 /** The part of a replica's state that determines the membership: the last applied slot and the decisions. */
 type ReplicaLog = Pick<ReplicaState, 'applied' | 'decided'>;
@@ -22,9 +11,9 @@ type ReplicaLog = Pick<ReplicaState, 'applied' | 'decided'>;
 export class Membership {
   /** The membership according to the log alone. */
   members: Members;
-  private readonly options: MembershipOptions;
+  private readonly options: ClusterOptions;
 
-  constructor(options: MembershipOptions, log: ReplicaLog) {
+  constructor(options: ClusterOptions, log: ReplicaLog) {
     this.options = options;
     this.members = this.membersInLog(log);
   }
@@ -76,7 +65,6 @@ export class Membership {
   }
 
   private membersInLog({ applied, decided }: ReplicaLog): Members {
-    const { nodes: first, settings } = this.options;
-    return computeMembers({ first, changesAfter: settings.changesAfter }, cachedChangesIn(decided), applied);
+    return computeMembers(this.options, cachedChangesIn(decided), applied);
   }
 }

@@ -58,9 +58,9 @@ export class TraceRecorder {
     this.write = write;
   }
 
-  /** Records a step, whose messages leave later, once it is on disk. Traces omit the steps of clients. */
-  recordStep({ actor, role, event, send }: Transition): void {
-    if (role !== 'client') this.write(toTraceLine(actor, event as RoleEvent, send));
+  /** Records a step, whose messages leave later, once it is on disk.  */
+  recordStep({ actor, event, send }: Transition): void {
+    this.write(toTraceLine(actor, event as RoleEvent, send));
   }
 
   /** Records a restart from the state on disk, which may be newer than the last recorded write. */
@@ -80,19 +80,15 @@ export class TraceRecorder {
   recordWrite(durable: DurableState): void {
     const { acceptor, leader, replica } = durable;
     const { applied, truncated } = replica;
-    const persistedByPrefix = { a: acceptor, p: leader, r: { applied, truncated } } as const;
-    for (const [prefix, role] of [
-      ['a', 'acceptor'],
-      ['p', 'leader'],
-      ['r', 'replica'],
-    ] as const) {
+    const lines = [
+      ['a', 'acceptor', acceptor],
+      ['p', 'leader', leader],
+      ['r', 'replica', { applied, truncated }],
+    ] as const;
+    for (const [prefix, role, persisted] of lines) {
       const previous: Readonly<Record<string, unknown>> = { ...this.lastWritten?.[role] };
       if (Object.entries(durable[role]).every(([field, value]) => previous[field] === value)) continue;
-      this.write({
-        event: 'persisted',
-        actor: actorOf(prefix, this.id),
-        persisted: persistedByPrefix[prefix],
-      } as TraceLine);
+      this.write({ event: 'persisted', actor: actorOf(prefix, this.id), persisted } as TraceLine);
     }
     this.lastWritten = durable;
   }

@@ -6,7 +6,6 @@ import { MAX_JSON_CHARS_PER_BYTE } from '../../../../src/support/json.ts';
 import type { Clock } from '../contracts/interfaces.ts';
 import { type ClusterActors, clientOf } from './actors.ts';
 import type { Liveness } from './liveness.ts';
-import type { RoleTransitionListener } from './observe.ts';
 import type { BatchFormat, BatchResult } from './request.ts';
 import { backOff, type Settings } from './settings.ts';
 
@@ -48,28 +47,30 @@ interface Session<C, R, F> {
  */
 const LONG_REPLY_CHARS = 2 ** 20;
 
-/** The size of the range of sequence numbers that each start of a node reserves for a session's batches. */
-const SEQUENCE_NUMBERS_PER_START = 2 ** 32;
-
 /**
+ * The size of the range of sequence numbers that each start of a node reserves for a session's batches.
+ *
  * A node that starts from an older copy of its disk counts a start twice. If it repeated a sequence number, its command
  * would get the stored reply of another command. So each start begins at a random place in its range, and moves on to a
  * later range when it learns of a higher number, below which the replicas and the leader would ignore its requests.
  */
-export interface Numbering {
+const SEQUENCE_NUMBERS_PER_START = 2 ** 32;
+
+/** While the cluster is slow for a known reason, a batch may take this many times `settings.timeout`. */
+const SLOW_TIMEOUT_FACTOR = 12;
+
+interface BatcherParts<C, R, F> {
+  readonly format: BatchFormat<C, R>;
+  readonly actors: ClusterActors;
+  readonly settings: Settings;
+  readonly clock: Clock;
+  readonly send: (messages: readonly LogMessage[]) => void;
   /** How often the node has started, including this start. */
   readonly starts: number;
   /** See `NodeEnvironment.nonce`. */
   readonly nonce: number;
   /** Returns the highest sequence number that a client of this node is known to have used. */
   readonly findUsedNumber: (client: string) => number;
-}
-
-/** While the cluster is slow for a known reason, a batch may take this many times `settings.timeout`. */
-const SLOW_TIMEOUT_FACTOR = 12;
-
-/** Keeps the batches within the node's memory. */
-export interface BatchLimits<C, F> {
   /** The size of the batches of one kind in progress at which further batches wait. */
   readonly inFlightBytes: number;
   /** Returns the reason to refuse a request whose turn has come, or undefined if there is no reason. */
@@ -89,13 +90,7 @@ export interface BatchLimits<C, F> {
  * `C` is the type of the service's commands, `R` that of its replies, and `F` that of its own refusals.
  */
 export class RequestBatcher<C, R, F> {
-  private readonly format: BatchFormat<C, R>;
-  private readonly numbering: Numbering;
-  private readonly settings: Settings;
-  private readonly limits: BatchLimits<C, F>;
-  private readonly clock: Clock;
-  private readonly send: (messages: readonly LogMessage[]) => void;
-  private readonly observe: RoleTransitionListener | undefined;
+  private readonly parts: BatcherParts<C, R, F>;
   private readonly sessions: readonly Session<C, R, F>[];
   /** The requests that are not yet in a batch. A request that only reads goes into `query`. */
   private readonly queues = { command: [] as Request<C, R, F>[], query: [] as Request<C, R, F>[] };
@@ -107,30 +102,16 @@ export class RequestBatcher<C, R, F> {
   private lowestNumber = 0;
   private lastTickAt = Number.POSITIVE_INFINITY;
 
-  constructor(
-    format: BatchFormat<C, R>,
-    actors: ClusterActors,
-    numbering: Numbering,
-    settings: Settings,
-    limits: BatchLimits<C, F>,
-    clock: Clock,
-    send: (messages: readonly LogMessage[]) => void,
-    observe?: RoleTransitionListener,
-  ) {
-    this.format = format;
-    this.numbering = numbering;
-    this.settings = settings;
-    this.limits = limits;
-    this.clock = clock;
-    this.send = send;
-    this.observe = observe;
+  constructor(parts: BatcherParts<C, R, F>) {
+    const { actors, settings, starts } = parts;
+    this.parts = parts;
 
     const indexes = Array.from({ length: settings.sessions }, (_, index) => index);
     const createSession = (kind: Kind, name: string): Session<C, R, F> => ({
       kind,
       context: { id: clientOf(actors.self, name), leaders: actors.leaders },
       // `number` is the last sequence number used, and `pending` the operation that awaits a reply.
-      state: { number: this.firstNumberOf(numbering.starts), pending: null },
+      state: { number: this.firstNumberOf(starts), pending: null },
       batch: [],
       sent: [],
       inFlightBytes: 0,
@@ -155,10 +136,10 @@ export class RequestBatcher<C, R, F> {
    * @param keptReplyBytes the expected size of the replies, if the commands write
    */
   execute(commands: readonly C[], done: (result: BatchResult<R, F>) => void, keptReplyBytes = 0): void {
-    const bytes = this.format.estimateCommandBytes(commands);
-    const { queueCommands, queueBytes, timeout } = this.settings;
-    const queue = this.queues[commands.every(this.format.isQuery) ? 'query' : 'command'];
-    const now = this.clock.now();
+    const bytes = this.parts.format.estimateCommandBytes(commands);
+    const { queueCommands, queueBytes, timeout } = this.parts.settings;
+    const queue = this.queues[commands.every(this.parts.format.isQuery) ? 'query' : 'command'];
+    const now = this.parts.clock.now();
     if (
       // A queue whose first request is overdue grows faster than the cluster works.
       (queue[0]?.deadline ?? now) < now ||
@@ -180,11 +161,11 @@ export class RequestBatcher<C, R, F> {
    * so that an overload does not hold it up.
    */
   executeUrgently(command: C, done: (result: BatchResult<R, F>) => void): void {
-    const bytes = this.format.estimateCommandBytes([command]);
+    const bytes = this.parts.format.estimateCommandBytes([command]);
     this.unfinished = { commands: this.unfinished.commands + 1, bytes: this.unfinished.bytes + bytes };
     const queue = this.queues.command;
     // `tick` expects the deadlines in the queue to be in order.
-    const deadline = queue[0]?.deadline ?? this.clock.now() + this.settings.timeout;
+    const deadline = queue[0]?.deadline ?? this.parts.clock.now() + this.parts.settings.timeout;
     queue.unshift({ commands: [command], bytes, keptReplyBytes: 0, deadline, done });
   }
 
@@ -203,7 +184,7 @@ export class RequestBatcher<C, R, F> {
 
   private hasRoom(kind: Kind): boolean {
     const bytes = this.sessions.reduce((sum, each) => sum + (each.kind === kind ? each.inFlightBytes : 0), 0);
-    return bytes < this.limits.inFlightBytes;
+    return bytes < this.parts.inFlightBytes;
   }
 
   /** Returns the number of requests in the largest batch of this kind that is in progress. */
@@ -227,9 +208,9 @@ export class RequestBatcher<C, R, F> {
     // The client role's rule `return` fires only for the first reply to the pending operation.
     if (!session || this.fireClient(session, { type: 'receive', message }).rule !== 'return') return;
 
-    const replies = this.format.decodeReplies(message.reply);
+    const replies = this.parts.format.decodeReplies(message.reply);
     const { kind } = session;
-    this.lastReplyAt[kind] = this.clock.now();
+    this.lastReplyAt[kind] = this.parts.clock.now();
     const batch = this.takeBatch(session);
     const unanswered: Request<C, R, F>[] = [];
     for (const [index, request] of batch.entries()) {
@@ -248,7 +229,7 @@ export class RequestBatcher<C, R, F> {
 
   /** Refuses queued requests that have timed out, and resends or gives up batches that have no reply. */
   tick(now: number, liveness: Pick<Liveness, 'isClusterSlow' | 'mayBeLost'>): void {
-    const { timeout, retry, heartbeat } = this.settings;
+    const { timeout, retry, heartbeat } = this.parts.settings;
     const elapsedMs = Math.max(0, now - this.lastTickAt);
     this.lastTickAt = now;
     const { isClusterSlow } = liveness;
@@ -293,46 +274,46 @@ export class RequestBatcher<C, R, F> {
    */
   private sendBatch(session: Session<C, R, F>): void {
     const queue = this.queues[session.kind];
+    const { batchCommands, batchBytes } = this.parts.settings;
     let commands = 0;
     let bytes = 0;
     let requestCount = 0;
     for (const request of queue) {
       commands += request.commands.length;
       bytes += request.bytes + request.keptReplyBytes;
-      if (requestCount > 0 && (commands > this.settings.batchCommands || bytes > this.settings.batchBytes))
-        break;
+      if (requestCount > 0 && (commands > batchCommands || bytes > batchBytes)) break;
       requestCount++;
     }
 
     // A reason to refuse may have arisen while the requests were queued.
     session.batch = queue.splice(0, requestCount).filter((request) => {
-      const refused = this.limits.findRefusal(request.commands);
+      const refused = this.parts.findRefusal(request.commands);
       if (refused) this.release(request).done({ refused });
       return !refused;
     });
-    this.limits.onBatch?.(bytes);
+    this.parts.onBatch?.(bytes);
     if (session.batch.length > 0) this.invoke(session);
   }
 
   private firstNumberOf(range: number): number {
-    return Math.floor((range + this.numbering.nonce / 2) * SEQUENCE_NUMBERS_PER_START);
+    return Math.floor((range + this.parts.nonce / 2) * SEQUENCE_NUMBERS_PER_START);
   }
 
   /** Sends the session's batch as one operation with a new sequence number. */
   private invoke(session: Session<C, R, F>): void {
-    const used = this.numbering.findUsedNumber(session.context.id);
+    const used = this.parts.findUsedNumber(session.context.id);
     if (this.sessions.every(({ state }) => state.number < used))
       this.lowestNumber = this.firstNumberOf(Math.floor(used / SEQUENCE_NUMBERS_PER_START) + 1);
     if (session.state.number < this.lowestNumber)
       session.state = { ...session.state, number: this.lowestNumber };
-    const operation = this.format.encodeCommands(session.batch.flatMap(({ commands }) => commands));
+    const operation = this.parts.format.encodeCommands(session.batch.flatMap(({ commands }) => commands));
     session.sent = this.fireClient(session, { type: 'invoke', kind: session.kind, operation }).send;
     session.inFlightBytes = session.batch.reduce(
       (sum, { bytes, keptReplyBytes }) => sum + bytes + MAX_JSON_CHARS_PER_BYTE * keptReplyBytes,
       operation.length,
     );
-    session.sentAt = this.clock.now();
-    this.send(session.sent);
+    session.sentAt = this.parts.clock.now();
+    this.parts.send(session.sent);
   }
 
   /** Resends a batch: a command unchanged, and a read with a new sequence number, like a restarted client. */
@@ -342,8 +323,8 @@ export class RequestBatcher<C, R, F> {
       session.state = restart(client, session.state);
       this.invoke(session);
     } else {
-      session.sentAt = this.clock.now();
-      this.send(session.sent);
+      session.sentAt = this.parts.clock.now();
+      this.parts.send(session.sent);
     }
   }
 
@@ -376,19 +357,8 @@ export class RequestBatcher<C, R, F> {
 
   /** Passes an event to the session's client role, and stores the role's next state. */
   private fireClient(session: Session<C, R, F>, event: Parameters<(typeof client.rules)[string]>[2]) {
-    const before = session.state;
-    const { rule, state, send } = fire(client, session.context, before, event);
-    session.state = state;
-    if (rule !== null)
-      this.observe?.({
-        actor: session.context.id,
-        role: client.name,
-        rule,
-        event,
-        before,
-        after: state,
-        send,
-      });
-    return { rule, send };
+    const outcome = fire(client, session.context, session.state, event);
+    session.state = outcome.state;
+    return outcome;
   }
 }

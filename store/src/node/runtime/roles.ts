@@ -16,13 +16,13 @@ import type {
 } from '../../../../spec/multi-paxos/full/states.ts';
 import type { LogMessage, LogReceive } from '../../../../spec/multi-paxos/message.ts';
 import type { LogRoles } from '../../../../spec/multi-paxos/model/multi-paxos.ts';
-import type { NodeId } from '../contracts/interfaces.ts';
 import type { StoredMachine } from '../contracts/stored-machine.ts';
 import type { DurableState } from '../storage/rows.ts';
 import { actorOf, type ClusterActors, clusterActors, isReadingClient } from './actors.ts';
 import { HostedRole } from './hosted-role.ts';
+import type { ClusterOptions } from './members.ts';
 import type { RoleTransitionListener } from './observe.ts';
-import { MAX_ELECTION_BACKOFFS, type Settings } from './settings.ts';
+import { MAX_ELECTION_BACKOFFS } from './settings.ts';
 import type { UserMachine } from './user-machine.ts';
 
 /** The roles that a node runs. A mutant replaces some of them. */
@@ -44,29 +44,17 @@ export type HostedAcceptor = HostedRole<LogAcceptorContext, LogAcceptorState, Lo
 export type HostedLeader = HostedRole<LeaderContext, LeaderState, LeaderEvent>;
 export type HostedReplica = HostedRole<ReplicaContext, ReplicaState, ReplicaEvent>;
 
-/**
- * The fixed settings from which the contexts of a node's roles are built. A *context* holds an actor's
- * parameters, such as its id and its peers.
- */
-interface RoleOptions {
-  /** The node that hosts the roles. */
-  readonly id: NodeId;
-  /** The initial nodes of the cluster. */
-  readonly nodes: readonly NodeId[];
-  readonly settings: Pick<Settings, 'window' | 'changesAfter'>;
-}
-
 /** The roles of one node, each with its state. */
 export class HostedRoles {
   readonly acceptor: HostedAcceptor;
   readonly leader: HostedLeader;
   readonly replica: HostedReplica;
-  private readonly options: RoleOptions;
+  private readonly options: ClusterOptions;
 
   /** @param stored the durable states of the roles, or null at the node's first start */
   constructor(
     roles: NodeRoles,
-    options: RoleOptions,
+    options: ClusterOptions,
     actors: ClusterActors,
     stored: DurableState | null,
     observe: RoleTransitionListener,
@@ -139,10 +127,11 @@ const isReplyToCommand = ({ type, to }: LogMessage): boolean =>
   type === 'reply' && !to.every(isReadingClient);
 
 /**
- * Builds the contexts of a node's roles. The contexts list the current leaders and replicas, but the initial
- * acceptors, because the roles read all later changes of the acceptors from the log.
+ * Builds the contexts of a node's roles. A *context* holds an actor's parameters, such as its id and its peers. The
+ * contexts list the current leaders and replicas, but the initial acceptors, because the roles read all later changes of
+ * the acceptors from the log.
  */
-function createContexts({ id, nodes, settings }: RoleOptions, { leaders, replicas }: ClusterActors) {
+function createContexts({ id, nodes, settings }: ClusterOptions, { leaders, replicas }: ClusterActors) {
   const { acceptors, quorums } = clusterActors(id, nodes);
   const { changesAfter, window } = settings;
   const ids = { acceptor: actorOf('a', id), leader: actorOf('p', id), replica: actorOf('r', id) };

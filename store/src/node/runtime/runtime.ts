@@ -17,7 +17,12 @@ import { Formation } from './formation.ts';
 import { LeaderDriver } from './leader-driver.ts';
 import { Liveness } from './liveness.ts';
 import type { LogLimits } from './log-limits.ts';
-import { encodeMembershipChange, type Members, type MembershipChange } from './members.ts';
+import {
+  type ClusterOptions,
+  encodeMembershipChange,
+  type Members,
+  type MembershipChange,
+} from './members.ts';
 import { Membership } from './membership.ts';
 import { MessageRouter } from './message-router.ts';
 import type { RoleTransitionListener, Transition } from './observe.ts';
@@ -25,7 +30,7 @@ import { OlderCopyError, OlderCopyGuard } from './older-copy.ts';
 import type { TraceRecorder } from './recorder.ts';
 import { ReplicaDriver } from './replica-driver.ts';
 import type { BatchFormat, BatchResult, NodeRefusal } from './request.ts';
-import { type BatchLimits, RequestBatcher } from './request-batcher.ts';
+import { RequestBatcher } from './request-batcher.ts';
 import { HostedRoles, type NodeRoles } from './roles.ts';
 import type { Settings } from './settings.ts';
 import { SlowLeaderDetector } from './slow-leader.ts';
@@ -36,15 +41,10 @@ import { StateWriter } from './writer.ts';
 /** A restarted node waits this many election timeouts for the marks of a peer that neither connects nor refuses. */
 const MARK_WAIT_ELECTION_TIMEOUTS = 4;
 
-export interface RuntimeOptions {
-  readonly id: NodeId;
-  /** The initial nodes of the cluster. */
-  readonly nodes: readonly NodeId[];
-  /** Further nodes that have joined or will join. The node learns of others from the replicated log. */
-  readonly others?: readonly NodeId[];
+export interface RuntimeOptions extends ClusterOptions {
   readonly settings: Settings;
   readonly roles: NodeRoles;
-  /** Called for every transition of the node's roles. */
+  /** Called for every transition of the node's acceptor, leader and replica. */
   readonly observe?: RoleTransitionListener;
   readonly recorder?: TraceRecorder;
   /** Called when an error has stopped the node. */
@@ -162,16 +162,20 @@ export class NodeRuntime<Command, Reply, Refusal = never> {
     router.isLeaderEager = userMachine !== undefined;
     this.router = router;
     this.timers = new Timers(settings, limits.logBytes, random, clock.now(), leader.state);
-    const send = (messages: readonly LogMessage[]) => router.route(messages);
-    const batchLimits: BatchLimits<Command, Refusal> = {
+    this.batcher = new RequestBatcher({
+      format,
+      actors,
+      settings,
+      clock,
+      send: (messages) => router.route(messages),
+      starts,
+      nonce,
+      findUsedNumber: (client) =>
+        (isReadingClient(client) ? guard.marks?.[id]?.read : replica.state.sessions[client]?.number) ?? 0,
       inFlightBytes: limits.inFlightBytes,
       findRefusal: (commands) => this.findLateRefusal?.(commands),
       onBatch: (bytes) => flow.announceWork(bytes),
-    };
-    const findUsedNumber = (client: string) =>
-      (isReadingClient(client) ? guard.marks?.[id]?.read : replica.state.sessions[client]?.number) ?? 0;
-    const numbering = { starts, nonce, findUsedNumber };
-    this.batcher = new RequestBatcher(format, actors, numbering, settings, batchLimits, clock, send, observe);
+    });
 
     const onLeaderChange = () => {
       options.onLeaderChange?.(router.leader);

@@ -19,7 +19,7 @@ test('long commands are proposed a few at a time, so that one message can report
   cluster.until(() => answers.length === 4);
   expect(answers).toEqual(answers.map(() => ({ replies: [{ ok: true }] })));
   const underWay = cluster.transitions
-    .filter(({ role }) => role === 'leader')
+    .filter(({ actor }) => actor.startsWith('p'))
     .map(({ after }) => (after as LeaderState).proposed.length);
   expect(Math.max(...underWay)).toBe(3);
 });

@@ -20,21 +20,21 @@ const wanted = (after: number, voters: readonly NodeId[], nodes = voters): Membe
 });
 
 describe('the members', () => {
-  const beginning = { first: ['n1', 'n2', 'n3'], changesAfter: 4 };
+  const beginning = { id: 'n1', nodes: ['n1', 'n2', 'n3'], settings: { window: 4, changesAfter: 4 } };
   const change = (slot: number, { voters, nodes, after }: MembershipChange) => ({
     slot,
     acceptors: voters.map((node) => `a${node.slice(1)}`),
     ...(after ? { after } : {}),
     about: JSON.stringify(nodes),
   });
-  const joins = change(5, wanted(0, beginning.first, ['n1', 'n2', 'n3', 'n4']));
+  const joins = change(5, wanted(0, beginning.nodes, ['n1', 'n2', 'n3', 'n4']));
   const votes = change(9, wanted(5, ['n1', 'n2', 'n3', 'n4']));
   const leaves = change(20, wanted(9, ['n2', 'n3', 'n4']));
   const known = (applied: number) => computeMembers(beginning, [joins, votes, leaves], applied);
 
   test('start as the initial nodes, and follow each applied change a few slots later', () => {
-    expect(known(4)).toMatchObject({ since: 0, inForce: true, voters: beginning.first });
-    expect(known(5)).toMatchObject({ since: 5, from: 9, inForce: false, voters: beginning.first });
+    expect(known(4)).toMatchObject({ since: 0, inForce: true, voters: beginning.nodes });
+    expect(known(5)).toMatchObject({ since: 5, from: 9, inForce: false, voters: beginning.nodes });
     expect(known(8)).toMatchObject({ since: 5, inForce: true });
     expect([...known(8).nodes]).toEqual(Object.entries(placed(['n1', 'n2', 'n3', 'n4'])));
     expect(known(12)).toMatchObject({ since: 9, from: 13, inForce: true, voters: ['n1', 'n2', 'n3', 'n4'] });

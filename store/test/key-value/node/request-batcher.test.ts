@@ -55,15 +55,15 @@ function gatewayOn(replica: typeof state) {
   const lengths: number[] = [];
   const clock = { now: () => 0, after: () => () => {} };
   const send = (sent: readonly LogMessage[]) => void messages.push(...sent);
-  const gateway = new RequestBatcher<StoreCommand, StoreReply, RequestRefusal>(
-    storeBatches,
-    clusterActors('n1', ['n1']),
-    NUMBERING,
-    Settings.parse({}),
-    UNLIMITED,
+  const gateway = new RequestBatcher<StoreCommand, StoreReply, RequestRefusal>({
+    format: storeBatches,
+    actors: clusterActors('n1', ['n1']),
+    settings: Settings.parse({}),
     clock,
     send,
-  );
+    ...NUMBERING,
+    ...UNLIMITED,
+  });
   const settle = () => {
     for (gateway.sendBatches(); messages.length > 0; gateway.sendBatches()) {
       const message = messages.shift();
@@ -91,15 +91,15 @@ describe('a gateway', () => {
     const sent: LogMessage[] = [];
     const clock = { now: () => 0, after: () => () => {} };
     const cast = clusterActors('n1', ['n1']);
-    const gateway = new RequestBatcher<StoreCommand, StoreReply, RequestRefusal>(
-      storeBatches,
-      cast,
-      NUMBERING,
-      Settings.parse({}),
-      UNLIMITED,
+    const gateway = new RequestBatcher<StoreCommand, StoreReply, RequestRefusal>({
+      format: storeBatches,
+      actors: cast,
+      settings: Settings.parse({}),
       clock,
-      (more) => void sent.push(...more),
-    );
+      send: (more) => void sent.push(...more),
+      ...NUMBERING,
+      ...UNLIMITED,
+    });
     const arrive = (requests: number) => {
       for (let at = 0; at < requests; at++) gateway.execute([{ op: 'incr', key: 'n' }], () => {});
       gateway.sendBatches();
