@@ -12,8 +12,7 @@ import {
   type BackupOptions,
   type BackupResult,
   backUpRunningNode,
-  readStoppedNode,
-  writeBackup,
+  backUpStoppedNode,
 } from './embedded/backup.ts';
 import { Digests } from './embedded/digests.ts';
 import {
@@ -23,7 +22,7 @@ import {
   storeInitialState,
 } from './embedded/initial-state.ts';
 import { MachineHost } from './embedded/machine-host.ts';
-import { describeMachine, type Machine, type NodeOptions, parseOptions } from './embedded/options.ts';
+import { describeMachine, type NodeOptions, parseOptions } from './embedded/options.ts';
 import { type AcceptedCall, type PeerLists, replaceNode } from './embedded/replace.ts';
 import { sendText } from './embedded/requests.ts';
 import { startMachineRuntime } from './embedded/runtime.ts';
@@ -153,15 +152,7 @@ export async function startNode<State>(given: NodeOptions<State>): Promise<Repli
     ];
     resources.run(runtime, listOptionWarnings);
     const backUp: BackUp = (request) =>
-      backUpRunningNode(
-        {
-          machine: given.machine as Machine<unknown>,
-          folder,
-          runtime,
-          host: machine as MachineHost<unknown>,
-        },
-        request,
-      );
+      backUpRunningNode(runtime, machine as MachineHost<unknown>, { ...request, folder });
     const peerLists: PeerLists = {
       connectedPeers: () => runtime.selectEchoing(transport.connectedPeers()),
       runningPeers: () => transport.runningPeers(),
@@ -213,13 +204,13 @@ export async function backup<State>(
     throw new InputError(`backup: file: ${describeValueType(file)}: expected a path`);
   const { machine, folder, allowChangedReplies, [BACK_UP]: backUp, ...fromOptions } = Object(from);
   if (backUp) return await (backUp as BackUp)({ ...options, file });
-  const request = { ...options, ...fromOptions, file };
-  const source = await readStoppedNode(
-    machine,
-    parseOptions({ machine, folder }, 'backup').folder,
-    request.allowOutvoted === true,
-  );
-  return await writeBackup(source, request, allowChangedReplies === true);
+  const request = {
+    ...options,
+    ...fromOptions,
+    file,
+    folder: parseOptions({ machine, folder }, 'backup').folder,
+  };
+  return await backUpStoppedNode(machine, allowChangedReplies === true, request);
 }
 
 /** A listener that fails must not end the node. */

@@ -52,11 +52,9 @@ export function parseInitialNodes(identity: string, name: string, settings: Sett
 
 /** Owns what a node has opened, and stops the node at its first fatal error. */
 export class NodeResources {
-  private resolveStopped: (error: Error | undefined) => void = () => {};
+  private readonly ending = Promise.withResolvers<Error | undefined>();
   /** Resolves when the node has stopped, with the error that stopped the node, if there was one. */
-  readonly stopped = new Promise<Error | undefined>((resolve) => {
-    this.resolveStopped = resolve;
-  });
+  readonly stopped = this.ending.promise;
   failure: Error | undefined;
   private readonly logs: Logs & { readonly fatal: Log };
   private readonly cleanups: (() => Promise<void> | void)[] = [];
@@ -133,6 +131,6 @@ export class NodeResources {
 
   private async closeAll(failure: Error | undefined): Promise<void> {
     for (const cleanup of this.cleanups.toReversed()) await cleanup();
-    this.resolveStopped(failure);
+    this.ending.resolve(failure);
   }
 }

@@ -39,23 +39,10 @@ export interface BackupResult {
   readonly keptAs?: string;
 }
 
-type BackupRequest = BackupOptions & { readonly file: string };
-
-interface RunningNode {
-  readonly machine: Machine<unknown>;
+interface BackupRequest extends BackupOptions {
+  readonly file: string;
+  /** The node's data folder. */
   readonly folder: string;
-  readonly runtime: MachineRuntime;
-  readonly host: MachineHost<unknown>;
-}
-
-/** The state of a replica after a slot. */
-interface BackupSource {
-  readonly machine: Machine<unknown>;
-  readonly folder: string;
-  readonly saved: SavedState;
-  readonly slot: number;
-  /** Called before work on so many characters blocks the process. */
-  readonly announceWork?: (chars: number) => void;
 }
 
 /**
@@ -64,7 +51,8 @@ interface BackupSource {
  * @throws StorageError if the node is outvoted, unless that is allowed
  */
 export async function backUpRunningNode(
-  { machine, folder, runtime, host }: RunningNode,
+  runtime: MachineRuntime,
+  host: MachineHost<unknown>,
   request: BackupRequest,
 ): Promise<BackupResult> {
   // The backup of an outvoted node promises no commands, and so needs no majority.
@@ -74,13 +62,8 @@ export async function backUpRunningNode(
   const slot = replica.applied;
   // The last command may have made this node differ, and the peers' digests of its slot are still to come.
   for (let turn = 0; turn < MAX_COMPARISON_TURNS && runtime.awaitsDigests(slot); turn++) await sleep(TURN_MS);
-  if (!runtime.isOutvoted) {
-    return await writeBackup(
-      { machine, folder, saved, slot, announceWork: (chars) => runtime.announceWork(chars) },
-      request,
-      host.allowChangedReplies,
-    );
-  }
+  if (!runtime.isOutvoted)
+    return await writeBackup(host, saved, slot, request, (chars) => runtime.announceWork(chars));
   if (request.allowOutvoted !== true) throw createOutvotedError(runtime.id);
 
   // The commands of a machine that is not deterministic would give another state, so the file gets the state in memory.
@@ -88,7 +71,7 @@ export async function backUpRunningNode(
   const latest = runtime.states().replica;
   host.beginStep(() => false, /* isRepeated */ false);
   const { state } = host.load(latest.machine as unknown as SavedState);
-  return await writeState(state, latest.applied, folder, request);
+  return await writeState(state, latest.applied, request);
 }
 
 const createOutvotedError = (id: string) =>
@@ -97,11 +80,12 @@ const createOutvotedError = (id: string) =>
   );
 
 /** @throws StorageError if the folder is in use, is damaged, or belongs to another machine or an outvoted node */
-export async function readStoppedNode(
+export async function backUpStoppedNode(
   machine: Machine<unknown>,
-  folder: string,
-  allowOutvoted: boolean,
-): Promise<BackupSource> {
+  allowChangedReplies: boolean,
+  request: BackupRequest,
+): Promise<BackupResult> {
+  const { folder } = request;
   const identity = readIdentity(folder);
   if (!identity) throw new StorageError(`${folder} has no data of a node`);
   const initialJson = serializeInitialState(folder, machine.initial);
@@ -111,49 +95,49 @@ export async function readStoppedNode(
       explainOtherInitialState(folder, identity.cluster, name) ??
         `${folder}: data of cluster ${identity.cluster}; expected ${name}`,
     );
-  if (isMarkedOutvoted(folder) && !allowOutvoted) throw createOutvotedError(identity.node);
+  if (isMarkedOutvoted(folder) && request.allowOutvoted !== true) throw createOutvotedError(identity.node);
   const storage = await openStorage({
     folder,
     cluster: identity.cluster,
     node: identity.node,
     firstStart: false,
   });
-  try {
-    const host = new MachineHost(machine, new Warnings(() => {}), initialJson);
-    const stored = parseDurableState(host as never, await storage.load());
-    const saved = (stored?.replica.machine as unknown as SavedState | undefined) ?? host.initial;
-    return { machine, folder, saved, slot: stored?.replica.applied ?? 0 };
-  } finally {
-    await storage.close();
-  }
+  const rows = await storage.load().finally(() => storage.close());
+  const host = new MachineHost(machine, new Warnings(), initialJson, allowChangedReplies);
+  const replica = parseDurableState(host as never, rows)?.replica;
+  const saved = (replica?.machine as unknown as SavedState | undefined) ?? host.initial;
+  return await writeBackup(host, saved, replica?.applied ?? 0, request);
 }
 
-/** Computes the state anew from what the replica has saved, so a running node can go on changing its own state. */
-export async function writeBackup(
-  { machine, folder, saved, slot, announceWork }: BackupSource,
+/**
+ * Computes the state anew from what the replica has saved, so a running node can go on changing its own state.
+ *
+ * @param announceWork is called before work on so many characters blocks the process
+ */
+async function writeBackup(
+  original: MachineHost<unknown>,
+  saved: SavedState,
+  slot: number,
   request: BackupRequest,
-  allowChangedReplies: boolean,
+  announceWork?: (chars: number) => void,
 ): Promise<BackupResult> {
-  const initialJson = serializeInitialState(folder, machine.initial);
-  const warnings = new Warnings(() => {});
-  const host = new MachineHost(machine, warnings, initialJson, /* allowChangedReplies */ true);
-  const chars = saved.base.reduce((sum, { length }) => sum + length, 0) || initialJson.length;
+  const host = original.fork();
+  const chars = saved.base.reduce((sum, { length }) => sum + length, 0) || host.initialJson.length;
 
   announceWork?.(chars);
   const state = await loadInTurns(host, saved);
-  if (warnings.has('not-deterministic') && !allowChangedReplies)
+  if (host.warnings.has('not-deterministic') && !original.allowChangedReplies)
     throw new InputError(
       'backup: a stored command now gets another reply, so the file would not have the acknowledged state: use the machine that has applied the command, on the same version of Node, or allowChangedReplies: true if the command still has the same effect',
     );
   announceWork?.(chars);
-  return await writeState(state, slot, folder, request);
+  return await writeState(state, slot, request);
 }
 
 async function writeState(
   state: unknown,
   slot: number,
-  folder: string,
-  { file, replace, allowChangedState }: BackupRequest,
+  { file, folder, replace, allowChangedState }: BackupRequest,
 ): Promise<BackupResult> {
   const { notJson, changed } = findJsonProblems(state, 'state');
   if (notJson) throw new InputError(`backup: ${notJson}`);

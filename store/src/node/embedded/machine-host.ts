@@ -11,7 +11,7 @@ import { StepInterrupted, type UserMachine } from '../runtime/user-machine.ts';
 import { callApply, callQuery, type MachineReply } from './machine-calls.ts';
 import { diffRows, type SavedState, withBase, withCommand, withRows } from './saved-state.ts';
 import { findJsonProblems } from './state-guards.ts';
-import type { Warnings } from './warnings.ts';
+import { Warnings } from './warnings.ts';
 
 /**
  * A new base is written when the commands weigh as much as the old base, so each command pays for a bounded part of
@@ -52,7 +52,7 @@ export class MachineHost<State> implements StoredMachine<SavedState>, UserMachin
   readonly warnings: Warnings;
   readonly allowChangedReplies: boolean;
   private readonly machine: StateMachine<State>;
-  private readonly initialJson: string;
+  readonly initialJson: string;
   /** The base whose commands this process has applied or checked. Repeating them, as an undo does, never stops the node. */
   private checkedBase: SavedState['base'] | undefined;
   private live: Live<State> | undefined;
@@ -70,6 +70,11 @@ export class MachineHost<State> implements StoredMachine<SavedState>, UserMachin
     this.initialJson = initialJson;
     this.allowChangedReplies = allowChangedReplies;
     this.warnings = warnings;
+  }
+
+  /** Returns a host of the same machine with a state of its own, which notes changed replies only in its warnings. */
+  fork(): MachineHost<State> {
+    return new MachineHost(this.machine, new Warnings(), this.initialJson, /* allowChangedReplies */ true);
   }
 
   beginStep(isTurnOver: () => boolean, isRepeated: boolean): void {

@@ -3,7 +3,7 @@ export class Warnings {
   private readonly texts = new Map<string, string>();
   private readonly report: (text: string) => void;
 
-  constructor(report: (text: string) => void) {
+  constructor(report: (text: string) => void = () => {}) {
     this.report = report;
   }
 

@@ -5,11 +5,6 @@
 
 const HEADER_BYTES = 4;
 
-/** Thrown if a header announces a frame that is too long. The sender may not speak this protocol at all. */
-class FrameError extends Error {
-  override name = 'FrameError';
-}
-
 /** Returns the body with a length header in front. */
 export function encodeFrame(body: Buffer): Buffer {
   const header = Buffer.alloc(HEADER_BYTES);
@@ -47,14 +42,14 @@ export class FrameReader {
   /**
    * Returns the body of the next frame, or undefined if that frame has not arrived completely.
    *
-   * @throws FrameError if the frame exceeds the limit, after which the stream cannot be read any further
+   * @throws Error if the frame exceeds the limit, after which the stream cannot be read any further
    */
   next(): Buffer | undefined {
     if (this.bufferedBytes < HEADER_BYTES) return undefined;
     if (this.chunks[0]!.length < HEADER_BYTES) this.joinChunks();
     const bodyBytes = this.chunks[0]!.readUInt32BE();
     if (bodyBytes > this.maxFrameBytes)
-      throw new FrameError(`a frame of ${bodyBytes} bytes; expected at most ${this.maxFrameBytes}`);
+      throw new Error(`a frame of ${bodyBytes} bytes; expected at most ${this.maxFrameBytes}`);
     if (this.bufferedBytes < HEADER_BYTES + bodyBytes) return undefined;
 
     const buffer = this.joinChunks();

@@ -64,8 +64,6 @@ interface LinkHooks {
  * after the handshake, the peer sends nothing back but empty keep-alive frames.
  */
 export class Link {
-  /** Whether the link is connected and has completed the handshake. */
-  isOpen = false;
   /** Why the peer has refused the latest attempt to connect, unless the next attempt is likely to succeed. */
   refusal: string | undefined;
   /** The bytes that this link has queued. The transport adds the bytes that arrive from the same peer. */
@@ -76,13 +74,14 @@ export class Link {
   private readonly counts: MessageCounts;
   private readonly hooks: LinkHooks;
   private socket: Socket | null = null;
+  /** Null unless the link is connected and has completed the handshake. */
   private authenticator: FrameAuthenticator | null = null;
   private reconnectDelayMs = MIN_RECONNECT_DELAY_MS;
+  /** Undefined unless the link is waiting to reconnect. */
   private reconnectTimer: NodeJS.Timeout | undefined;
   /** Negative while the peer's announced work excuses some keep-alive frames. */
   private missedKeepAlives = 0;
   private isClosed = false;
-  private isWaitingToReconnect = false;
 
   constructor(
     options: TransportOptions,
@@ -98,6 +97,10 @@ export class Link {
     this.counts = counts;
   }
 
+  get isOpen(): boolean {
+    return this.authenticator !== null;
+  }
+
   hasAddress({ host, port }: Address): boolean {
     return this.address.host === host && this.address.port === port;
   }
@@ -106,7 +109,7 @@ export class Link {
    * Skips the rest of the backoff delay. The transport calls this when the peer has dialed us, and so is up.
    */
   reconnectNow(): void {
-    if (!this.isWaitingToReconnect) return;
+    if (!this.reconnectTimer) return;
     clearTimeout(this.reconnectTimer);
     this.reconnectDelayMs = MIN_RECONNECT_DELAY_MS;
     this.connect();
@@ -117,7 +120,7 @@ export class Link {
    * scheduled.
    */
   connect(): void {
-    this.isWaitingToReconnect = false;
+    this.reconnectTimer = undefined;
     const { self, cluster, key, tls, records, log, warn } = this.options;
     const { host, port } = this.address;
     const hello: Hello = {
@@ -151,7 +154,6 @@ export class Link {
       clearTimeout(handshakeTimer);
       clearInterval(keepAliveTimer);
       const wasOpen = this.isOpen;
-      this.isOpen = false;
       this.authenticator = null;
       if (wasOpen) {
         warn?.('the connection to a peer has ended', { peer: this.peer });
@@ -193,11 +195,11 @@ export class Link {
         clearTimeout(handshakeTimer);
 
         socket.write(encodeJsonFrame({ proof: computeKeyProof(key, 'caller', transcript) }));
-        this.authenticator = new FrameAuthenticator(key, transcript);
+        const authenticator = new FrameAuthenticator(key, transcript);
         // The first authenticated frame holds this node's records of its peers.
         const recordsText = records.encodeForPeer(this.hooks.getMarks());
-        socket.write(encodeFrame(this.authenticator.sign(Buffer.from(recordsText))));
-        this.isOpen = true;
+        socket.write(encodeFrame(authenticator.sign(Buffer.from(recordsText))));
+        this.authenticator = authenticator;
         this.reconnectDelayMs = MIN_RECONNECT_DELAY_MS;
         log?.('connected to a peer', { peer: this.peer });
       },
@@ -211,22 +213,20 @@ export class Link {
    */
   send(messages: readonly PeerMessage[]): void {
     const { socket, authenticator } = this;
-    const canSend = this.isOpen && socket && !socket.destroyed && socket.writableLength < MAX_QUEUED_BYTES;
-    const body = canSend && authenticator ? encodeMessages(messages) : null;
-    if (body && body.length + FRAME_OVERHEAD_BYTES > MAX_FRAME_BYTES && messages.length > 1) {
-      const half = messages.length >> 1;
-      this.send(messages.slice(0, half));
-      this.send(messages.slice(half));
-      return;
-    }
-
-    if (!body || body.length + FRAME_OVERHEAD_BYTES > MAX_FRAME_BYTES) {
+    if (!authenticator || !socket || socket.destroyed || socket.writableLength >= MAX_QUEUED_BYTES) {
       this.counts.lost += messages.length;
       return;
     }
-    this.trafficBytes += body.length;
-    this.counts.sent += messages.length;
-    (socket as Socket).write(encodeFrame((authenticator as FrameAuthenticator).sign(body)));
+    const body = encodeMessages(messages);
+    if (body.length + FRAME_OVERHEAD_BYTES <= MAX_FRAME_BYTES) {
+      this.trafficBytes += body.length;
+      this.counts.sent += messages.length;
+      socket.write(encodeFrame(authenticator.sign(body)));
+    } else if (messages.length > 1) {
+      const half = messages.length >> 1;
+      this.send(messages.slice(0, half));
+      this.send(messages.slice(half));
+    } else this.counts.lost += 1;
   }
 
   /** Keeps the connection, and what is queued in it, while the peer is blocked by work that it has announced. */
@@ -244,7 +244,6 @@ export class Link {
 
   private scheduleReconnect(): void {
     if (this.isClosed) return;
-    this.isWaitingToReconnect = true;
     // The random factor keeps nodes from reconnecting in lockstep.
     this.reconnectTimer = setTimeout(() => this.connect(), this.reconnectDelayMs * (0.5 + Math.random()));
     this.reconnectDelayMs = Math.min(MAX_RECONNECT_DELAY_MS, this.reconnectDelayMs * 2);
