@@ -13,13 +13,13 @@
 import type { ActorId } from '../../spec/index.ts';
 import type { TraceMessage } from '../systems/trace-format.ts';
 import type { TraceBounds } from './bounds.ts';
-import { explainerOf } from './explainer.ts';
+import { Explainer } from './explainer.ts';
 import type { ParticipantState } from './explanation.ts';
 import { isUnchanged } from './long-logs.ts';
 import { listMessagesInLine, toMessageKey } from './network.ts';
 import type { AnyMessage, AnyRoleEvent, Participants } from './participants.ts';
 import { type HiddenStepPlan, type NumberedLine, type TraceRun, toGapKey } from './run.ts';
-import { createPermissiveNetwork, replayActorAlone, replayWindow, type TraceWindow } from './window.ts';
+import { replayActorAlone, replayWindow, type TraceWindow } from './window.ts';
 
 /**
  * An actor that needs another hidden step for a stuck run to continue. Exactly one of the two optional fields
@@ -114,12 +114,9 @@ export class BridgeSearch {
     if (!firstUnexplainedLine || firstUnexplainedLine.number > this.target.number) return { plan, run };
     if (stepsLeft === 0) return undefined;
 
-    const candidates = this.generateCandidates(
-      run,
-      plan,
-      this.findCauses(run, firstUnexplainedLine.content.actor),
-      /* mayGuessMessages */ stepsLeft > 1,
-    );
+    const candidates = this.findCauses(run, firstUnexplainedLine.content.actor)
+      .values()
+      .flatMap((cause) => this.generateCandidates(run, plan, cause, /* mayGuessMessages */ stepsLeft > 1));
     for (const candidate of stepsLeft === 1 ? candidates : sortBestFirst(candidates)) {
       // No further step can follow the last one, so the last step must itself remove the cause.
       if (stepsLeft === 1 && !candidate.removesCause) continue;
@@ -127,15 +124,6 @@ export class BridgeSearch {
       if (found || this.attempts > this.bounds.attempts) return found;
     }
     return undefined;
-  }
-
-  private *generateCandidates(
-    run: TraceRun,
-    plan: HiddenStepPlan,
-    causes: readonly Cause[],
-    mayGuessMessages: boolean,
-  ): Generator<Candidate> {
-    for (const cause of causes) yield* this.generateCandidatesForCause(run, plan, cause, mayGuessMessages);
   }
 
   /**
@@ -163,14 +151,14 @@ export class BridgeSearch {
    * Yields every plan that adds one useful hidden step of the cause's actor. A step is useful if it changes
    * the state or sends a new message. Later positions come first.
    */
-  private *generateCandidatesForCause(
+  private *generateCandidates(
     run: TraceRun,
     plan: HiddenStepPlan,
     cause: Cause,
     mayGuessMessages: boolean,
   ): Generator<Candidate> {
     const { actor, neededMessageKey, refusedLine } = cause;
-    const explainer = explainerOf(this.participants, actor);
+    const explainer = new Explainer(this.participants, actor);
     const before = this.replayActorAlone(actor, plan);
     // A step that sends the awaited message must not break lines of the sender that are already explained.
     const minExplainedLines = neededMessageKey === undefined ? 0 : before.explainedLineCount;
@@ -189,11 +177,7 @@ export class BridgeSearch {
         continue;
 
       for (const event of events) {
-        const explanation = explainer.explainHiddenStep(
-          local,
-          event,
-          createPermissiveNetwork(run.network, []),
-        );
+        const explanation = explainer.explainHiddenStep(local, event);
         if (!('nextState' in explanation)) continue;
         // `recipients` returns undefined for a message that has not been sent.
         const sendsNewMessage = explanation.releasedMessages.some(
@@ -272,16 +256,12 @@ export class BridgeSearch {
   private guessMessages(run: TraceRun): AnyMessage[] {
     const messagesByKey = new Map<string, AnyMessage>();
     for (const actor of this.participants.byName.keys()) {
-      const explainer = explainerOf(this.participants, actor);
+      const explainer = new Explainer(this.participants, actor);
       const events = this.listPossibleEvents(actor, run, /* mayGuessMessages */ false);
       const { insertionPoints } = this.replayActorAlone(actor, /* plan */ new Map());
       for (const { local } of insertionPoints) {
         for (const event of events) {
-          const explanation = explainer.explainHiddenStep(
-            local,
-            event,
-            createPermissiveNetwork(run.network, []),
-          );
+          const explanation = explainer.explainHiddenStep(local, event);
           for (const { key, message } of 'nextState' in explanation ? explanation.releasedMessages : [])
             messagesByKey.set(key, message);
         }

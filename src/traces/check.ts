@@ -5,11 +5,10 @@ import { BridgeSearch } from './bridge.ts';
 import { ContradictionChecker } from './contradictions.ts';
 import { describeAllowedSteps, describeHiddenStep, describeLine, describeRefusalReason } from './describe.ts';
 import { toRoleEvent } from './explainer.ts';
-import { Network, toMessageKey } from './network.ts';
+import { toMessageKey } from './network.ts';
 import type { AnyMessage, Participants } from './participants.ts';
 import type { TraceReport } from './report.ts';
 import {
-  createInitialRunState,
   type HiddenStepPlan,
   type NumberedLine,
   type StuckLine,
@@ -17,7 +16,7 @@ import {
   type TraceRunStep,
 } from './run.ts';
 import { findRootCause, withVerdict } from './verdict.ts';
-import { replayWindow, type TraceWindow } from './window.ts';
+import type { TraceWindow } from './window.ts';
 
 /**
  * The window of recent lines grows to twice this size, and then this many of its oldest lines become final.
@@ -47,7 +46,7 @@ export class TraceChecker {
   private readonly bounds: TraceBounds;
   /** Checks safety directly on the recorded votes and learned values, even after a refusal. */
   private readonly contradictionChecker: ContradictionChecker;
-  /** The run up to the start of the window, which is final. It is used only with `--bridge`. */
+  /** The run up to the start of the window, which is final. Without `--bridge`, that is the whole run. */
   private readonly finalizedRun: TraceRun;
   /** The recent lines, before which hidden steps may still be inserted. It stays empty without `--bridge`. */
   private windowLines: NumberedLine[] = [];
@@ -69,11 +68,8 @@ export class TraceChecker {
     this.bounds = { ...DEFAULT_BOUNDS, ...bounds };
     const { remember, bridge } = this.bounds;
     this.contradictionChecker = new ContradictionChecker(participants.quorums, remember);
-    const createRun = () =>
-      new TraceRun(participants, createInitialRunState(participants, new Network(remember)));
-    this.finalizedRun = createRun();
-    this.run =
-      bridge === 0 ? createRun() : replayWindow(participants, this.getWindow(), this.plan, this.bounds);
+    this.finalizedRun = new TraceRun(participants, remember);
+    this.run = bridge === 0 ? this.finalizedRun : new TraceRun(participants, remember, this.finalizedRun);
   }
 
   /** Processes the next line. Once a line has been refused, no attempt is made to explain later lines. */

@@ -3,11 +3,11 @@
  */
 
 import type { TraceLine, TraceMessage } from '../systems/trace-format.ts';
-import { explainerOf, toRoleEvent, toSpecMessage } from './explainer.ts';
+import { Explainer, toRoleEvent, toSpecMessage } from './explainer.ts';
 import type { ParticipantState } from './explanation.ts';
 import { toMessageKey } from './network.ts';
 import type { AnyRoleEvent, Participant, Participants } from './participants.ts';
-import type { StuckLine, TraceRunState } from './run.ts';
+import type { StuckLine, TraceRun } from './run.ts';
 
 /** The description of each timer event, by its name in a trace. */
 const TIMER_DESCRIPTIONS = {
@@ -54,7 +54,7 @@ export function describeLine({ byName, show }: Participants, line: TraceLine): s
  */
 export function describeHiddenStep(
   participants: Participants,
-  stateBefore: TraceRunState,
+  stateBefore: TraceRun,
   actor: string,
   event: AnyRoleEvent,
 ): string {
@@ -86,7 +86,7 @@ const MAX_LISTED_STEPS = 5;
 /** Describes the steps that an actor could have taken instead of the step that its stuck line records. */
 export function describeAllowedSteps(
   participants: Participants,
-  run: TraceRunState,
+  run: TraceRun,
   { reason, line }: StuckLine,
 ): string[] {
   const { actor } = line.content;
@@ -106,7 +106,7 @@ export function describeAllowedSteps(
 
   // The line receives a message that was not sent. List the latest sent messages whose receipt would have an
   // effect. Each receipt is tried as a hidden step, which does not change the run.
-  const explainer = explainerOf(participants, actor);
+  const explainer = new Explainer(participants, actor);
   const descriptions: string[] = [];
   const seenKeys = new Set<string>();
   for (const message of run.network.messagesSentTo(actor)) {
@@ -114,7 +114,7 @@ export function describeAllowedSteps(
     const key = toMessageKey(message);
     const event = { type: 'receive', message };
     const explanation =
-      seenKeys.has(key) || local.isDown ? undefined : explainer.explainHiddenStep(local, event, run.network);
+      seenKeys.has(key) || local.isDown ? undefined : explainer.explainHiddenStep(local, event);
     seenKeys.add(key);
     if (!explanation || !('nextState' in explanation)) continue;
     const hasEffect = explanation.nextState.state !== local.state || explanation.releasedMessages.length > 0;

@@ -13,14 +13,7 @@ import { changesUpTo } from '../../spec/multi-paxos/full/snapshots.ts';
 import type { ReplicaState } from '../../spec/multi-paxos/full/states.ts';
 import { memoize } from '../support/collections.ts';
 import type { TraceLine, TraceMessage } from '../systems/trace-format.ts';
-import type {
-  Explained,
-  Explanation,
-  ParticipantState,
-  Refused,
-  SentMessages,
-  Waiting,
-} from './explanation.ts';
+import type { Explained, Explanation, ParticipantState, RecipientFinder, Refused } from './explanation.ts';
 import { findDecision, isUnchanged } from './long-logs.ts';
 import { type KeyedMessage, toMessageKey } from './network.ts';
 import type { AnyMessage, AnyRoleEvent, AnyRoleState, Participant, Participants } from './participants.ts';
@@ -52,39 +45,36 @@ export const toRoleEvent = memoize((line: TraceLine): AnyRoleEvent | undefined =
 
 const REFUSED_WHILE_DOWN: Refused = { because: 'it has crashed', instead: 'it restarts' };
 
-/**
- * The types of the messages that clients send. Clients are not actors of a trace, so these may arrive at any
- * time.
- */
-const CLIENT_MESSAGE_TYPES: readonly string[] = ['request', 'read'];
+const withoutMessages = (nextState: ParticipantState): Explained => ({ nextState, releasedMessages: [] });
 
 /**
- * Explains the lines of one actor by steps of its role. It is stateless: the caller passes the actor's state.
+ * Explains the lines of one actor by steps of its role. It is stateless: the caller passes the actor's state,
+ * and checks that a received message has been sent.
  */
-class Explainer {
+export class Explainer {
   private readonly participant: Participant;
   /** Whether the trace logs disk writes. If it does not, every step is durable at once. */
   private readonly logsWrites: boolean;
   private readonly participantsByName: Participants['byName'];
   private readonly show: (value: unknown) => string;
 
-  constructor(participant: Participant, { header, byName, show }: Participants) {
-    this.participant = participant;
+  constructor({ header, byName, show }: Participants, actor: ActorId) {
+    this.participant = byName.get(actor)!;
     this.logsWrites = header.writes === 'told';
     this.participantsByName = byName;
     this.show = show;
   }
 
   /** Tries to explain the actor's next line, given its state `local` before that line. */
-  explainLine(local: ParticipantState, line: TraceLine, sentMessages: SentMessages): Explanation {
+  explainLine(local: ParticipantState, line: TraceLine, findRecipients: RecipientFinder): Explanation {
     if (local.isDown && line.event !== 'restarted') return REFUSED_WHILE_DOWN;
     switch (line.event) {
       case 'crashed':
-        return { nextState: { ...local, isDown: true }, releasedMessages: [] };
+        return withoutMessages({ ...local, isDown: true });
       case 'restarted':
         return this.explainRestart(local, line.state);
       case 'sent':
-        return this.explainSend(local, line.sent, sentMessages);
+        return this.explainSend(local, line.sent, findRecipients);
       case 'persisted':
         return this.explainWrite(local, line.persisted);
       case 'learned':
@@ -92,26 +82,24 @@ class Explainer {
       case 'applied':
         return this.explainAppliedSlot(local, line.slot, line.value);
       default:
-        return this.explainRoleStep(local, line, sentMessages);
+        return this.explainRoleStep(local, line);
     }
   }
 
   /** Tries to take a step that no line records. The event is `restart`, `write`, or an event of the role. */
-  explainHiddenStep(local: ParticipantState, event: AnyRoleEvent, sentMessages: SentMessages): Explanation {
+  explainHiddenStep(local: ParticipantState, event: AnyRoleEvent): Explanation {
     if (event.type === 'restart') return this.explainRestart(local, /* reportedFields */ undefined);
     if (local.isDown) return REFUSED_WHILE_DOWN;
     if (event.type === 'write') return this.explainWrite(local, /* persisted */ undefined);
-    return this.checkMessageWasSent(event, sentMessages) ?? this.applyEvent(local, event);
+    return this.applyEvent(local, event);
   }
 
   /**
    * Explains a line that records an event of the role, optionally with its messages (`sent`), a write
    * (`persisted`), and the next state (`state`).
    */
-  private explainRoleStep(local: ParticipantState, line: TraceLine, sentMessages: SentMessages): Explanation {
+  private explainRoleStep(local: ParticipantState, line: TraceLine): Explanation {
     const event = toRoleEvent(line) as AnyRoleEvent;
-    const obstacle = this.checkMessageWasSent(event, sentMessages);
-    if (obstacle) return obstacle;
 
     const reportedMessages = 'sent' in line ? line.sent : undefined;
     const afterEvent = this.applyEvent(local, event, reportedMessages);
@@ -120,7 +108,7 @@ class Explainer {
     const { persisted, state } = line as { persisted?: AnyRoleState; state?: AnyRoleState };
     const afterWrite = persisted
       ? this.explainWrite(afterEvent.nextState, persisted)
-      : { ...afterEvent, releasedMessages: [] };
+      : withoutMessages(afterEvent.nextState);
     if (!('nextState' in afterWrite)) return afterWrite;
 
     const releasedMessages = [...afterEvent.releasedMessages, ...afterWrite.releasedMessages];
@@ -133,25 +121,6 @@ class Explainer {
   }
 
   /**
-   * Returns why the message of a receive event cannot be received, or not yet. Returns undefined if it can.
-   */
-  private checkMessageWasSent(
-    event: AnyRoleEvent,
-    sentMessages: SentMessages,
-  ): Waiting | Refused | undefined {
-    if (event.type !== 'receive') return undefined;
-    const message = event['message'] as AnyMessage;
-    const key = toMessageKey(message);
-    if (sentMessages.has(key, this.participant.actor)) return undefined;
-    if (this.participantsByName.has(message.from)) return { waitsFor: { key, message } };
-    if (CLIENT_MESSAGE_TYPES.includes(message.type)) return undefined;
-    return {
-      because: `${message.from} is not an actor of this trace`,
-      instead: 'a message from an actor that the header names',
-    };
-  }
-
-  /**
    * Applies the role's transition function to an event.
    *
    * @param reportedMessages the messages that the line lists as sent. Messages may be lost, so any subset of
@@ -161,7 +130,7 @@ class Explainer {
     local: ParticipantState,
     event: AnyRoleEvent,
     reportedMessages?: readonly TraceMessage[],
-  ): Explained | Refused {
+  ): Explanation {
     const { state, send } = this.participant.transition(local.state, event);
 
     // Several messages may have the same key, for example identical replies to two clients.
@@ -223,30 +192,17 @@ class Explainer {
    * all steps up to the last one whose durable fields match `persisted`, and releases their messages. If
    * `persisted` is undefined, the write covers all steps.
    */
-  private explainWrite(local: ParticipantState, persisted: AnyRoleState | undefined): Explained | Refused {
-    const { unwrittenSteps, disk, state } = local;
-    if (!this.logsWrites)
-      return (
-        this.findFieldMismatch(this.participant.durable(state), persisted) ?? {
-          nextState: local,
-          releasedMessages: [],
-        }
-      );
-
+  private explainWrite(local: ParticipantState, persisted: AnyRoleState | undefined): Explanation {
+    const { unwrittenSteps, disk } = local;
     const lastWrittenIndex = unwrittenSteps.findLastIndex(
       ({ durable }) => !this.findFieldMismatch(durable, persisted),
     );
-    // If no unwritten step matches, the line may only repeat what is already on disk.
-    if (lastWrittenIndex === -1 && !this.findFieldMismatch(disk, persisted))
-      return { nextState: local, releasedMessages: [] };
-    // Otherwise the write is refused, with its difference from the latest durable fields as the reason.
-    if (lastWrittenIndex === -1)
-      return (
-        this.findFieldMismatch(unwrittenSteps.at(-1)?.durable ?? disk, persisted) ?? {
-          nextState: local,
-          releasedMessages: [],
-        }
-      );
+    if (lastWrittenIndex === -1) {
+      // The line may only repeat what is already on disk.
+      if (!this.findFieldMismatch(disk, persisted)) return withoutMessages(local);
+      // Otherwise the write is refused, with its difference from the latest durable fields as the reason.
+      return this.findFieldMismatch(unwrittenSteps.at(-1)?.durable ?? disk, persisted)!;
+    }
 
     const releasedMessages = unwrittenSteps
       .slice(0, lastWrittenIndex + 1)
@@ -265,15 +221,12 @@ class Explainer {
   private explainSend(
     local: ParticipantState,
     reportedMessages: readonly TraceMessage[],
-    sentMessages: SentMessages,
+    findRecipients: RecipientFinder,
   ): Explanation {
     const releasedMessages: KeyedMessage[] = [];
     for (const message of reportedMessages) {
       const key = toMessageKey(message);
-      if (
-        message.from === this.participant.actor &&
-        hasOnlyAllowedRecipients(message, sentMessages.recipients(key))
-      )
+      if (message.from === this.participant.actor && hasOnlyAllowedRecipients(message, findRecipients(key)))
         continue;
 
       const forwardedMessage = this.tryForward(local, message);
@@ -321,16 +274,11 @@ class Explainer {
    * Restarts the actor from its disk, and compares the result with the fields that the line reports.
    * Unwritten steps and their held-back messages are lost.
    */
-  private explainRestart(
-    { disk }: ParticipantState,
-    reportedFields: AnyRoleState | undefined,
-  ): Explained | Refused {
+  private explainRestart({ disk }: ParticipantState, reportedFields: AnyRoleState | undefined): Explanation {
     const state = this.participant.restart(disk);
     return (
-      this.findFieldMismatch(state, reportedFields) ?? {
-        nextState: { state, disk, unwrittenSteps: [], isDown: false },
-        releasedMessages: [],
-      }
+      this.findFieldMismatch(state, reportedFields) ??
+      withoutMessages({ state, disk, unwrittenSteps: [], isDown: false })
     );
   }
 
@@ -360,8 +308,7 @@ class Explainer {
    */
   private explainLearnedValue(local: ParticipantState, value: string, slot: number | undefined): Explanation {
     const learnedValue = findLearnedValue(local.state, slot);
-    if (learnedValue === value || learnedValue === TRUNCATED)
-      return { nextState: local, releasedMessages: [] };
+    if (learnedValue === value || learnedValue === TRUNCATED) return withoutMessages(local);
     return {
       because: `it reports that it has learned ${value}`,
       instead: learnedValue === undefined ? 'it has learned nothing yet' : `it has learned ${learnedValue}`,
@@ -379,25 +326,9 @@ class Explainer {
         because: `it reports that it has applied slot ${slot}`,
         instead: `it has applied its log only up to slot ${applied}`,
       };
-    return value === undefined
-      ? { nextState: local, releasedMessages: [] }
-      : this.explainLearnedValue(local, value, slot);
+    return value === undefined ? withoutMessages(local) : this.explainLearnedValue(local, value, slot);
   }
 }
-
-const getExplainersByActor = memoize(
-  (participants: Participants) =>
-    new Map(
-      [...participants.byName].map(([actor, participant]) => [
-        actor,
-        new Explainer(participant, participants),
-      ]),
-    ),
-);
-
-/** Returns the explainer for an actor. The explainers are created once for each trace. */
-export const explainerOf = (participants: Participants, actor: ActorId) =>
-  getExplainersByActor(participants).get(actor) as Explainer;
 
 /** Stands for the value of a slot that a replica has truncated, and therefore no longer knows. */
 const TRUNCATED = Symbol('forgotten');

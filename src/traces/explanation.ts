@@ -46,16 +46,11 @@ export interface Refused {
   readonly instead?: string;
 }
 
-/** The result of trying to explain a line, or a hidden step. */
-export type Explanation = Explained | Waiting | Refused;
+/** The result of comparing a line, or a hidden step, with the actor's role. */
+export type Explanation = Explained | Refused;
 
-/** The messages sent so far, by their keys. */
-export interface SentMessages {
-  /** Returns whether the message has been sent to the actor. */
-  has(key: string, actor: ActorId): boolean;
-  /** Returns the recipients of a message, or undefined if it has not been sent. */
-  recipients(key: string): readonly ActorId[] | undefined;
-}
+/** Returns the recipients of the message with this key, or undefined if it has not been sent. */
+export type RecipientFinder = (key: string) => readonly ActorId[] | undefined;
 
 /**
  * Returns the initial state of an actor. The role's initial state is copied, to avoid a memory leak: the

@@ -72,11 +72,6 @@ export class Network {
     return this.recipientsByKey.get(key) ?? this.parent?.recipients(key);
   }
 
-  /** Returns whether a message has been sent to an actor. */
-  has(key: string, actor: ActorId): boolean {
-    return this.recipients(key)?.includes(actor) ?? false;
-  }
-
   /** Whether this network or its parent has forgotten any message. */
   get hasForgottenMessages(): boolean {
     return this.hasEvicted || (this.parent?.hasForgottenMessages ?? false);

@@ -14,7 +14,7 @@
  */
 import type { ActorId } from '../../spec/index.ts';
 import type { TraceLine } from '../systems/trace-format.ts';
-import { explainerOf } from './explainer.ts';
+import { Explainer, toRoleEvent } from './explainer.ts';
 import {
   createInitialParticipantState,
   type Explained,
@@ -23,8 +23,8 @@ import {
   type Refused,
   type Waiting,
 } from './explanation.ts';
-import type { Network } from './network.ts';
-import type { AnyRoleEvent, Participant, Participants } from './participants.ts';
+import { Network, toMessageKey } from './network.ts';
+import type { AnyMessage, AnyRoleEvent, Participant, Participants } from './participants.ts';
 
 /** A line of a trace, together with its position. */
 export interface NumberedLine<E = TraceLine> {
@@ -56,47 +56,28 @@ export interface StuckLine {
   readonly reason: Waiting | Refused;
 }
 
-/** The state that a run has reached. */
-export interface TraceRunState {
-  /** The state of each actor and of its disk. */
-  readonly locals: ReadonlyMap<ActorId, ParticipantState>;
-  readonly network: Network;
-  /** The number of explained lines of each actor, which is also the ordinal of the actor's next line. */
-  readonly explainedLineCounts: ReadonlyMap<ActorId, number>;
-  /** The number of hidden steps that each actor has taken since its last line. A missing entry means 0. */
-  readonly hiddenStepCounts: ReadonlyMap<ActorId, number>;
-}
-
 /** A step of a run: an explained line or a hidden step. */
 export type TraceRunStep = { readonly actor: ActorId } & (
   | { readonly line: NumberedLine }
   | { readonly hidden: AnyRoleEvent }
 );
 
-/** Returns the state before the first line, in which every actor is in its initial state. */
-export function createInitialRunState(participants: Participants, network: Network): TraceRunState {
-  const mapByActor = <T>(createValue: (participant: Participant) => T) =>
-    new Map(
-      [...participants.byName.values()].map((participant) => [participant.actor, createValue(participant)]),
-    );
-  return {
-    locals: mapByActor(createInitialParticipantState),
-    network,
-    explainedLineCounts: mapByActor(() => 0),
-    hiddenStepCounts: new Map(),
-  };
-}
+/** Clients are not actors of a trace, so their messages may arrive at any time. */
+const CLIENT_MESSAGE_TYPES: readonly string[] = ['request', 'read'];
 
 /**
  * A run that grows as lines are fed to it, and that takes the hidden steps of a fixed `HiddenStepPlan` along
  * the way.
  */
-export class TraceRun implements TraceRunState {
+export class TraceRun {
+  /** The state of each actor and of its disk. */
   readonly locals: Map<ActorId, ParticipantState>;
   readonly network: Network;
+  /** The number of explained lines of each actor, which is also the ordinal of the actor's next line. */
   readonly explainedLineCounts: Map<ActorId, number>;
+  /** The number of hidden steps that each actor has taken since its last line. A missing entry means 0. */
   readonly hiddenStepCounts: Map<ActorId, number>;
-  /** The steps taken so far, in order, or undefined if this run does not record its steps. */
+  /** The steps taken so far, in order, or undefined if this run has no base. */
   readonly recordedSteps: TraceRunStep[] | undefined;
   /** The number of the last line that was fed, or 0 before the first line. */
   lastFedLineNumber = 0;
@@ -114,21 +95,28 @@ export class TraceRun implements TraceRunState {
   private readonly unexplainedLines = new Set<NumberedLine>();
 
   /**
-   * @param startState the state to start from. Its maps are copied, but the run adds messages to its network.
+   * Starts a run, and takes the planned hidden steps that come before the first line of each actor.
+   *
+   * @param remember the number of messages to keep in memory
+   * @param base the run to continue, which stays unchanged. Without it, every actor is in its initial state.
    */
   constructor(
     participants: Participants,
-    startState: TraceRunState,
+    remember: number,
+    base?: TraceRun,
     plan: HiddenStepPlan = new Map(),
-    recordsSteps = false,
   ) {
+    const all = [...participants.byName.values()];
     this.participants = participants;
-    this.locals = new Map(startState.locals);
-    this.network = startState.network;
-    this.explainedLineCounts = new Map(startState.explainedLineCounts);
-    this.hiddenStepCounts = new Map(startState.hiddenStepCounts);
+    this.locals = new Map(
+      base?.locals ?? all.map((each) => [each.actor, createInitialParticipantState(each)]),
+    );
+    this.network = new Network(remember, base?.network);
+    this.explainedLineCounts = new Map(base?.explainedLineCounts ?? all.map(({ actor }) => [actor, 0]));
+    this.hiddenStepCounts = new Map(base?.hiddenStepCounts);
     this.plan = plan;
-    this.recordedSteps = recordsSteps ? [] : undefined;
+    this.recordedSteps = base && [];
+    this.advanceNodes([...new Set(all.map(({ node }) => node))]);
   }
 
   /** Adds the next line of the trace, and explains all lines that can be explained as a result. */
@@ -140,11 +128,6 @@ export class TraceRun implements TraceRunState {
     queue.push(line);
     // If the queue already had a line, the node is blocked, and the new line cannot change that.
     if (queue.length === 1) this.advanceNodes([node]);
-  }
-
-  /** Takes the planned hidden steps that come before the first line of each actor. */
-  start(): void {
-    this.advanceNodes([...new Set([...this.participants.byName.values()].map(({ node }) => node))]);
   }
 
   /** Takes a step that another run has already taken from the same state, so the step must be possible. */
@@ -177,12 +160,30 @@ export class TraceRun implements TraceRunState {
   }
 
   /** Tries a step in the current state, without changing the run. */
-  private explainStep(step: TraceRunStep): Explanation {
-    const explainer = explainerOf(this.participants, step.actor);
-    const local = this.locals.get(step.actor) as ParticipantState;
+  private explainStep(step: TraceRunStep): Explanation | Waiting {
+    const { actor } = step;
+    const local = this.locals.get(actor)!;
+    const event = 'line' in step ? toRoleEvent(step.line.content) : step.hidden;
+    if (event?.type === 'receive' && !local.isDown) {
+      const obstacle = this.checkMessageWasSent(event['message'] as AnyMessage, actor);
+      if (obstacle) return obstacle;
+    }
+    const explainer = new Explainer(this.participants, actor);
     return 'line' in step
-      ? explainer.explainLine(local, step.line.content, this.network)
-      : explainer.explainHiddenStep(local, step.hidden, this.network);
+      ? explainer.explainLine(local, step.line.content, (key) => this.network.recipients(key))
+      : explainer.explainHiddenStep(local, step.hidden);
+  }
+
+  /** Returns why an actor cannot receive a message, or not yet. Returns undefined if it can. */
+  private checkMessageWasSent(message: AnyMessage, actor: ActorId): Waiting | Refused | undefined {
+    const key = toMessageKey(message);
+    if (this.network.recipients(key)?.includes(actor)) return undefined;
+    if (this.participants.byName.has(message.from)) return { waitsFor: { key, message } };
+    if (CLIENT_MESSAGE_TYPES.includes(message.type)) return undefined;
+    return {
+      because: `${message.from} is not an actor of this trace`,
+      instead: 'a message from an actor that the header names',
+    };
   }
 
   /**

@@ -1,18 +1,18 @@
 import type { ActorId } from '../../spec/index.ts';
 import type { TraceBounds } from './bounds.ts';
-import { explainerOf } from './explainer.ts';
-import type { Explanation, ParticipantState, SentMessages } from './explanation.ts';
-import { type KeyedMessage, Network } from './network.ts';
+import { Explainer } from './explainer.ts';
+import type { Explanation, ParticipantState } from './explanation.ts';
+import type { KeyedMessage } from './network.ts';
 import type { AnyRoleEvent, Participants } from './participants.ts';
-import { type HiddenStepPlan, type NumberedLine, TraceRun, type TraceRunState, toGapKey } from './run.ts';
+import { type HiddenStepPlan, type NumberedLine, TraceRun, toGapKey } from './run.ts';
 
 /**
  * The most recent part of a trace, in which hidden steps may still be inserted. The steps before the window
  * are *final*, and are never revised.
  */
 export interface TraceWindow {
-  /** The state of the run before the first of these lines. */
-  readonly base: TraceRunState;
+  /** The run up to the first of these lines. */
+  readonly base: TraceRun;
   /** The lines, in the order of the trace. */
   readonly lines: readonly NumberedLine[];
 }
@@ -29,13 +29,7 @@ export function replayWindow(
   plan: HiddenStepPlan,
   { skew, remember }: TraceBounds,
 ): TraceRun {
-  const run = new TraceRun(
-    participants,
-    { ...base, network: new Network(remember, /* parent */ base.network) },
-    plan,
-    /* recordsSteps */ true,
-  );
-  run.start();
+  const run = new TraceRun(participants, remember, base, plan);
   for (const line of lines) {
     if (run.firstUnexplainedLine && run.firstUnexplainedLine.number + skew < line.number) break;
     run.feed(line);
@@ -54,11 +48,12 @@ export function replayActorAlone(
   actor: ActorId,
   plan: HiddenStepPlan,
 ) {
-  const explainer = explainerOf(participants, actor);
+  const explainer = new Explainer(participants, actor);
   const firstOrdinal = base.explainedLineCounts.get(actor) as number;
   let local = base.locals.get(actor) as ParticipantState;
   const sent: KeyedMessage[] = [];
-  const sentMessages = createPermissiveNetwork(base.network, sent);
+  const findRecipients = (key: string) =>
+    base.network.recipients(key) ?? sent.find((each) => each.key === key)?.message.to;
   // Each point is before the hidden step `stepIndex` in the gap before line `ordinal`, and has the state
   // there.
   const insertionPoints: { ordinal: number; stepIndex: number; local: ParticipantState }[] = [];
@@ -81,14 +76,14 @@ export function replayActorAlone(
     ) {
       insertionPoints.push({ ordinal: explainedLineCount, stepIndex, local });
       const event = steps[stepIndex];
-      if (event && !tryApply(explainer.explainHiddenStep(local, event, sentMessages))) return false;
+      if (event && !tryApply(explainer.explainHiddenStep(local, event))) return false;
     }
     return true;
   };
 
   while (tryHiddenSteps(plan.get(toGapKey(actor, explainedLineCount)) ?? [])) {
     const line = lines[explainedLineCount - firstOrdinal];
-    if (!line || !tryApply(explainer.explainLine(local, line.content, sentMessages))) break;
+    if (!line || !tryApply(explainer.explainLine(local, line.content, findRecipients))) break;
     explainedLineCount += 1;
   }
   return {
@@ -96,21 +91,5 @@ export function replayActorAlone(
     insertionPoints,
     explainedLineCount,
     sentKeys: new Set(sent.map(({ key }) => key)),
-  };
-}
-
-/**
- * Returns a wrapper of a network in which every message can be received, whether or not it has been sent. The
- * recipients of a message are looked up in the network, and then in `additionalMessages`, which may grow
- * later.
- */
-export function createPermissiveNetwork(
-  network: Network,
-  additionalMessages: readonly KeyedMessage[],
-): SentMessages {
-  return {
-    has: () => true,
-    recipients: (key) =>
-      network.recipients(key) ?? additionalMessages.find((sent) => sent.key === key)?.message.to,
   };
 }
