@@ -7,7 +7,7 @@ import type { z } from 'zod';
 import { canonical } from '../../model-check/internal.ts';
 import type { ActorId } from '../../spec/index.ts';
 import { InputError, parseInput, placeWithinLine, previewValue } from '../support/input-error.ts';
-import { parseJson, tryParseJson } from '../support/json.ts';
+import { parseJson } from '../support/json.ts';
 import { describeInputPath, type TextLine } from '../support/read-input.ts';
 import {
   LogTraceLine,
@@ -108,42 +108,7 @@ export const openTextFile = (path: string): TextFile => ({
   lines: readTraceLines(path),
 });
 
-/** An `unreadable` line might be an event of etcd's Raft library, and an `other` line is certainly none. */
-export type LineKind = 'event' | 'unreadable' | 'other';
-
-/**
- * Looks for the first event in a file that does not start with a header. Of the lines before that event, the
- * returned file keeps those that an error message may need: the first line, and the first unreadable line.
- */
-export async function seekFirstEvent(
-  file: TextFile,
-  classify: (text: string) => LineKind,
-): Promise<{ readonly file: TextFile; readonly hasEvents: boolean; readonly hasHeader: boolean }> {
-  const iterator = file.lines[Symbol.asyncIterator]();
-  const kept: TextLine[] = [];
-  let skipped = 0;
-  let hasHeader = false;
-  let hasEvents = false;
-  let hasUnreadable = false;
-  while (!hasHeader && !hasEvents) {
-    const { done, value: line } = await iterator.next();
-    if (done) break;
-    hasHeader = kept.length === 0 && isHeader(tryParseJson(line.text));
-    const kind = hasHeader ? 'other' : classify(line.text);
-    hasEvents = kind === 'event';
-    if (kept.length === 0 || hasEvents || (kind === 'unreadable' && !hasUnreadable)) kept.push(line);
-    else skipped += 1;
-    hasUnreadable ||= kind === 'unreadable';
-  }
-  const rest: AsyncIterable<TextLine> = {
-    [Symbol.asyncIterator]: () => ({
-      next: () => (kept.length > 0 ? Promise.resolve({ value: kept.shift()! }) : iterator.next()),
-    }),
-  };
-  return { file: { ...file, skipped, lines: rest }, hasEvents, hasHeader };
-}
-
-const isHeader = (value: unknown): boolean =>
+export const isHeader = (value: unknown): boolean =>
   (value as { format?: unknown } | null | undefined)?.format === TRACE_FORMAT;
 
 /**
@@ -152,12 +117,11 @@ const isHeader = (value: unknown): boolean =>
  * @throws InputError if a file is empty
  */
 export async function openTraceFiles(
-  inputs: readonly (string | TextFile)[],
+  inputs: readonly TextFile[],
   mapping?: TraceMapping,
 ): Promise<OpenTraceFile[]> {
   const files: OpenTraceFile[] = [];
-  for (const input of inputs) {
-    const file = typeof input === 'string' ? openTextFile(input) : input;
+  for (const file of inputs) {
     const { place } = file;
     const rest = readJsonLines(file, mapping);
     const first = await rest.next();
@@ -203,8 +167,7 @@ async function* readJsonLines({ place: fileName, lines }: TextFile, mapping: Tra
  */
 export function openTrace(files: readonly OpenTraceFile[]) {
   const participants = createParticipants(parseCommonHeader(files, TraceHeader));
-  // The common header counts as line 1 of the merged trace, so the other lines start at 2.
-  const lines = mergeTraceFiles(files, ({ place, value }) => parseTraceLine(value, place, participants), 2);
+  const lines = mergeTraceFiles(files, ({ place, value }) => parseTraceLine(value, place, participants));
   return { participants, lines };
 }
 
@@ -232,22 +195,19 @@ export function parseCommonHeader<H>(files: readonly OpenTraceFile[], schema: z.
  */
 export async function* mergeTraceFiles<
   E extends { readonly actor: ActorId; readonly time?: number | undefined },
->(
-  files: readonly Pick<OpenTraceFile, 'rest'>[],
-  parseLine: (jsonLine: JsonLine) => E,
-  firstLineNumber: number,
-): AsyncGenerator<NumberedLine<E>> {
+>(files: readonly OpenTraceFile[], parseLine: (jsonLine: JsonLine) => E): AsyncGenerator<NumberedLine<E>> {
   const lineCountByActor = new Map<ActorId, number>();
   // `heads` has the next line of each file that is not exhausted yet.
-  const heads: { file: Pick<OpenTraceFile, 'rest'>; place: string; content: E; indexInFile: number }[] = [];
-  const readNextHead = async (file: Pick<OpenTraceFile, 'rest'>, indexInFile: number) => {
+  const heads: { file: OpenTraceFile; place: string; content: E; indexInFile: number }[] = [];
+  const readNextHead = async (file: OpenTraceFile, indexInFile: number) => {
     const next = await file.rest.next();
     if (!next.done)
       heads.push({ file, place: next.value.place, content: parseLine(next.value), indexInFile });
   };
   for (const file of files) await readNextHead(file, 0);
 
-  for (let lineNumber = firstLineNumber; heads.length > 0; lineNumber++) {
+  // The common header counts as line 1 of the merged trace.
+  for (let lineNumber = 2; heads.length > 0; lineNumber++) {
     const allHaveTimestamps = heads.every(({ content }) => content.time !== undefined);
     heads.sort((a, b) =>
       allHaveTimestamps

@@ -3,7 +3,7 @@ import type { TraceHeader, TraceLine } from '../../src/systems/trace-format.ts';
 import type { TraceBounds } from '../../src/traces/bounds.ts';
 import { TraceChecker } from '../../src/traces/check.ts';
 import { createParticipants } from '../../src/traces/participants.ts';
-import { openTrace, openTraceFiles, parseTraceLine } from '../../src/traces/read.ts';
+import { openTextFile, openTrace, openTraceFiles, parseTraceLine } from '../../src/traces/read.ts';
 import { TraceReport } from '../../src/traces/report.ts';
 
 /** Checks lines as if they were read from a file. */
@@ -27,7 +27,7 @@ export function checked(
 
 /** Checks files, one for each process. */
 export async function checkedFiles(paths: readonly string[]): Promise<TraceReport> {
-  const { participants, lines } = openTrace(await openTraceFiles(paths));
+  const { participants, lines } = openTrace(await openTraceFiles(paths.map(openTextFile)));
   const checker = new TraceChecker(participants);
   for await (const line of lines) checker.feed(line);
   return TraceReport.parse(checker.finish());

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { InputError } from '../../src/support/input-error.ts';
 import { createParticipants } from '../../src/traces/participants.ts';
-import { openTrace, openTraceFiles, parseTraceLine } from '../../src/traces/read.ts';
+import { openTextFile, openTrace, openTraceFiles, parseTraceLine } from '../../src/traces/read.ts';
 import { createTraceRecorder } from '../../src/traces/walks.ts';
 import { budget } from '../budget.ts';
 import { folderForAll, synod } from '../cli/run.ts';
@@ -86,7 +86,7 @@ describe('malformed lines', () => {
         const own = (timed ? first : lines).filter(({ actor }) => of(actor) === at);
         writeFileSync(path, [header, ...own].map((line) => `${JSON.stringify(line)}\n`).join(''));
       });
-      const { lines: read } = openTrace(await openTraceFiles(paths));
+      const { lines: read } = openTrace(await openTraceFiles(paths.map(openTextFile)));
       const order: string[] = [];
       for await (const { content } of read) order.push(content.actor);
       if (timed) expect(order).toEqual(lines.map(({ actor }) => actor));

@@ -117,14 +117,14 @@ async function checkFiles(files: readonly string[], options: TraceOptions): Prom
   const { bridge, skew, remember, attempts, map } = options;
   const bounds = withoutUndefined({ bridge, skew, remember, attempts });
   const mapping = map === undefined ? undefined : parseInput(TraceMapping, readJson(map), placeInFile(map));
-  const { raft: raftTrace, sources = [] } = await openAnyTrace(files, mapping);
+  const { raft: raftTrace, sources = [] } = await openAnyTrace(files, bounds, mapping);
   const inapplicableOption =
     raftTrace && (['bridge', 'attempts'] as const).find((name) => options[name] !== undefined);
   if (inapplicableOption)
     throw new InputError(
       `--${inapplicableOption} does not apply to a trace of Raft, which has no hidden steps`,
     );
-  if (raftTrace) return await checkLines(files, options, raftTrace.checker(bounds), raftTrace.lines);
+  if (raftTrace) return await checkLines(files, options, raftTrace.checker, raftTrace.lines);
 
   // `participants` are the actors that the trace's header declares.
   const { participants, lines } = openTrace(sources);

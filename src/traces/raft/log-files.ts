@@ -4,9 +4,10 @@
  */
 import { statSync } from 'node:fs';
 import { InputError, parseInput, placeWithinLine } from '../../support/input-error.ts';
+import { tryParseJson } from '../../support/json.ts';
 import type { TextLine } from '../../support/read-input.ts';
 import { readTraceLines } from '../lines.ts';
-import type { LineKind, TextFile } from '../read.ts';
+import { isHeader, type TextFile } from '../read.ts';
 import type { NumberedLine } from '../run.ts';
 import { createLoadingFilter, EtcdLine, toEtcdFactLine } from './etcd.ts';
 import type { FactLine } from './facts.ts';
@@ -33,13 +34,45 @@ const SERVER_ID = /"nid\\*": ?\\*"([^"\\]+)/;
 /** An unreadable line that names one of the library's roles shows that the file is such a log. */
 const ETCD_ROLE = /\bState(?:Follower|Leader|(?:Pre)?Candidate)\b/;
 
-export function classifyLine(text: string): LineKind {
+/** An `unreadable` line might be an event, and an `other` line is certainly none. */
+function classifyLine(text: string): 'event' | 'unreadable' | 'other' {
   try {
     return findEvent(text, '') ? 'event' : 'other';
   } catch (error) {
     if (error instanceof InputError) return ETCD_ROLE.test(text) ? 'event' : 'unreadable';
     throw error;
   }
+}
+
+/**
+ * Looks for the first event in a file that does not start with a header. Of the lines before that event, the
+ * returned file keeps those that an error message may need: the first line, and the first unreadable line.
+ */
+export async function seekFirstEvent(
+  file: TextFile,
+): Promise<{ readonly file: TextFile; readonly hasEvents: boolean; readonly hasHeader: boolean }> {
+  const iterator = file.lines[Symbol.asyncIterator]();
+  const kept: TextLine[] = [];
+  let skipped = 0;
+  let hasHeader = false;
+  let hasEvents = false;
+  let hasUnreadable = false;
+  while (!hasHeader && !hasEvents) {
+    const { done, value: line } = await iterator.next();
+    if (done) break;
+    hasHeader = kept.length === 0 && isHeader(tryParseJson(line.text));
+    const kind = hasHeader ? 'other' : classifyLine(line.text);
+    hasEvents = kind === 'event';
+    if (kept.length === 0 || hasEvents || (kind === 'unreadable' && !hasUnreadable)) kept.push(line);
+    else skipped += 1;
+    hasUnreadable ||= kind === 'unreadable';
+  }
+  const rest: AsyncIterable<TextLine> = {
+    [Symbol.asyncIterator]: () => ({
+      next: () => (kept.length > 0 ? Promise.resolve({ value: kept.shift()! }) : iterator.next()),
+    }),
+  };
+  return { file: { ...file, skipped, lines: rest }, hasEvents, hasHeader };
 }
 
 /**

@@ -14,23 +14,26 @@ import {
   openTextFile,
   openTraceFiles,
   parseCommonHeader,
-  seekFirstEvent,
   type TextFile,
 } from '../read.ts';
 import { RaftTraceChecker } from './check.ts';
-import { emptyLog, type Log } from './log.ts';
-import { classifyLine, mergeLogFiles, type Omissions, splitConcatenatedLogs } from './log-files.ts';
+import { emptyLog } from './log.ts';
+import { mergeLogFiles, type Omissions, seekFirstEvent, splitConcatenatedLogs } from './log-files.ts';
 import { RaftTraceHeader, RaftTraceLine, toFactLine } from './plain.ts';
 
 /**
- * Opens the files of a trace. For a Raft trace, returns the merged lines and a function that creates their
- * checker, as `raft`. For any other trace, returns the `sources`.
+ * Opens the files of a trace. For a Raft trace, returns the merged lines and their checker, as `raft`.
+ * For any other trace, returns the `sources`.
  */
-export async function openAnyTrace(paths: readonly string[], mapping?: TraceMapping) {
+export async function openAnyTrace(
+  paths: readonly string[],
+  userBounds: Partial<TraceBounds> = {},
+  mapping?: TraceMapping,
+) {
   let files = paths.map(openTextFile);
   if (!mapping) {
     const found = [];
-    for (const file of files) found.push(await seekFirstEvent(file, classifyLine));
+    for (const file of files) found.push(await seekFirstEvent(file));
     files = found.map(({ file }) => file);
     if (found.some(({ hasEvents }) => hasEvents)) {
       const other = found.find(({ hasHeader }) => hasHeader);
@@ -38,56 +41,33 @@ export async function openAnyTrace(paths: readonly string[], mapping?: TraceMapp
         throw new InputError(
           `${other.file.place}: starts with a header: expected a log of etcd's Raft library, like the other files`,
         );
-      return { raft: await openEtcdTrace(files) };
+      return { raft: await openEtcdTrace(files, userBounds) };
     }
   }
   const sources = await openTraceFiles(files, mapping);
   const isRaft = (sources[0]?.first.value as { system?: unknown } | null)?.system === 'raft';
-  return isRaft ? { raft: openPlainTrace(sources) } : { sources };
+  return isRaft ? { raft: openPlainTrace(sources, userBounds) } : { sources };
 }
 
 /**
- * Returns a function that creates the checker from the user's bounds. The lines of a single file are in
- * order, so the default skew is then 0. `attempts`, the limit on the hidden steps to try, is 0, because the
- * Raft checker never searches for them.
- *
- * @param initialLog the Raft log with which each server starts
- * @param reportsDurableState whether the state that a line reports is already on disk
+ * The lines of a single file are in order, so the default skew is then 0. `attempts`, the limit on the hidden steps to
+ * try, is 0, because the Raft checker never searches for them.
  */
-const createCheckerFactory =
-  (sources: readonly unknown[], initialLog: Log, reportsDurableState: boolean, omissions?: Omissions) =>
-  (userBounds: Partial<TraceBounds>) => {
-    const skew = sources.length === 1 ? 0 : DEFAULT_BOUNDS.skew;
-    return new RaftTraceChecker(
-      initialLog,
-      reportsDurableState,
-      {
-        ...DEFAULT_BOUNDS,
-        attempts: 0,
-        skew,
-        ...userBounds,
-      },
-      omissions,
-    );
-  };
+function completeBounds(userBounds: Partial<TraceBounds>, fileCount: number): TraceBounds {
+  return { ...DEFAULT_BOUNDS, attempts: 0, skew: fileCount === 1 ? 0 : DEFAULT_BOUNDS.skew, ...userBounds };
+}
 
-async function openEtcdTrace(files: readonly TextFile[]) {
+async function openEtcdTrace(files: readonly TextFile[], userBounds: Partial<TraceBounds>) {
   const logs: TextFile[] = [];
   for (const file of files) logs.push(...(await splitConcatenatedLogs(file)));
   // With --skew, the user says that even the order within a single file is uncertain.
   const omissions: Omissions = { ignored: 0, isOrderUncertain: logs.length === 1 };
-  const createChecker = createCheckerFactory(logs, emptyLog(), /* reportsDurableState */ false, omissions);
-  let checker: RaftTraceChecker | undefined;
-  return {
-    lines: mergeLogFiles(logs, omissions, (line) => checker?.isReady(line) ?? true),
-    checker: (userBounds: Partial<TraceBounds>) => {
-      checker = createChecker(userBounds);
-      return checker;
-    },
-  };
+  const bounds = completeBounds(userBounds, logs.length);
+  const checker = new RaftTraceChecker(emptyLog(), /* reportsDurableState */ false, bounds, omissions);
+  return { checker, lines: mergeLogFiles(logs, omissions, (line) => checker.isReady(line)) };
 }
 
-function openPlainTrace(sources: readonly OpenTraceFile[]) {
+function openPlainTrace(sources: readonly OpenTraceFile[], userBounds: Partial<TraceBounds>) {
   const { servers } = parseCommonHeader(sources, RaftTraceHeader);
   const read = ({ value, place }: OpenTraceFile['first']) => {
     const line = parseInput(RaftTraceLine, value, placeWithinLine(place));
@@ -96,13 +76,7 @@ function openPlainTrace(sources: readonly OpenTraceFile[]) {
       `${place}: actor: ${previewValue(line.actor)}: expected one of ${servers.join(', ')}`,
     );
   };
-  return {
-    // The common header counts as line 1 of the merged trace, so the other lines start at 2.
-    lines: mergeTraceFiles(sources, read, 2),
-    checker: createCheckerFactory(
-      sources,
-      emptyLog(/* configuration */ [servers]),
-      /* reportsDurableState */ true,
-    ),
-  };
+  const bounds = completeBounds(userBounds, sources.length);
+  const checker = new RaftTraceChecker(emptyLog([servers]), /* reportsDurableState */ true, bounds);
+  return { checker, lines: mergeTraceFiles(sources, read) };
 }

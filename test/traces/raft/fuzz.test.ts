@@ -32,7 +32,7 @@ test.each([
     const label = `number ${number}, line ${at + 1}`;
     try {
       const { raft: trace } = await openAnyTrace([path]);
-      const checker = trace?.checker({});
+      const checker = trace?.checker;
       for await (const line of trace?.lines ?? []) checker?.feed(line);
       expect(checker?.finish().refusal?.line ?? at + 1, label).toBeGreaterThanOrEqual(at + 1);
     } catch (error) {

@@ -28,7 +28,7 @@ const save = (...files: (readonly string[])[]) =>
 
 async function check(...files: (readonly string[])[]): Promise<TraceReport> {
   const { raft } = await openAnyTrace(save(...files));
-  const checker = raft!.checker({});
+  const checker = raft!.checker;
   for await (const line of raft!.lines) checker.feed(line);
   return TraceReport.parse(checker.finish());
 }
