@@ -15,7 +15,7 @@ import { type Excuse, type Refusal, Refusals } from './refusals.ts';
 import { findLoss, isConfirmation, recordDurableState } from './restart.ts';
 import { applyFact, receive } from './rules.ts';
 import { SafetyMonitor } from './safety.ts';
-import { type Cluster, copyDurableState, createServer, type Server } from './server.ts';
+import { type Cluster, copyDurableState, Server } from './server.ts';
 
 /**
  * The lines of a server that is blocked. The first line receives a message whose sending has not been
@@ -233,8 +233,9 @@ export class RaftTraceChecker {
   /** Applies the facts of a line to its server, and refuses the line if a rule forbids one of them. */
   private applyLine(line: NumberedLine<FactLine>): void {
     const { actor, facts } = line.content;
-    const server = this.servers.getOrInsertComputed(actor, () =>
-      createServer(actor, this.initialLog, this.reportsDurableState, this.cluster),
+    const server = this.servers.getOrInsertComputed(
+      actor,
+      () => new Server(actor, this.initialLog, this.reportsDurableState, this.cluster),
     );
     for (const fact of facts) {
       const { isStarting } = server;

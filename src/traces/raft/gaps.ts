@@ -19,24 +19,6 @@ export const listAssumptions = (isOrderUncertain: boolean): string[] => [
 /** What the verdict `violated` rests on in a log of etcd's Raft library, whose events have no sequence numbers. */
 export const NO_DROPPED_EVENTS = "the logger has dropped no event, as zap's sampling does under load";
 
-/**
- * Says which lines are missing, if a message that no line sends may have been sent in those lines.
- *
- * @param sender undefined if the sender has no lines; `hasEnded` says whether they end before the receipt
- */
-export function describeMissingSending(
-  { from, term }: Message,
-  sender: { readonly initialTerm: number; readonly hasEnded: boolean } | undefined,
-): string | undefined {
-  if (!sender) return `the log of ${from} missing`;
-  if (term <= sender.initialTerm) return `the lines of ${from} before its first start missing`;
-  return sender.hasEnded ? `the log of ${from} ending before this line` : undefined;
-}
-
-/** The bound of a trace in which servers receive messages, but no line sends any. */
-export const NO_SENT_MESSAGES =
-  'the field "sent" missing or empty in every line (list the messages that a step sends)';
-
 /** Returns a message of a server without lines as if it had been sent, with any log that fits the message. */
 export function assumeSent(message: Message, initialLog: Log): SentMessage {
   const { term } = message;

@@ -1,7 +1,6 @@
 /** Tracks which part of each server's run a Raft trace has recorded, to tell a missing line from a mistake. */
 import type { NumberedLine } from '../run.ts';
 import type { FactLine, Message } from './facts.ts';
-import { describeMissingSending, NO_SENT_MESSAGES } from './gaps.ts';
 
 interface TraceFormat {
   /** The servers that the trace's header names. */
@@ -40,15 +39,15 @@ export class RecordedServers {
   }
 
   /** Says what the trace lacks, if that may be why no line sends the message that a line receives. */
-  describeMissingLines(message: Message, lineNumber: number): string | undefined {
-    const { from } = message;
+  describeMissingLines({ from, term }: Message, lineNumber: number): string | undefined {
     const { header, isEtcdLog, allowsSkew } = this.format;
     if (!isEtcdLog && !header.includes(from)) return undefined;
     const lastLine = this.lastLineByServer.get(from);
-    if (lastLine === undefined) return describeMissingSending(message, undefined);
-    if (!isEtcdLog && !this.hasSentMessages) return NO_SENT_MESSAGES;
-    const initialTerm = this.initialTerms.get(from) ?? -1;
-    const hasEnded = allowsSkew && lastLine < lineNumber;
-    return describeMissingSending(message, { initialTerm, hasEnded });
+    if (lastLine === undefined) return `the log of ${from} missing`;
+    if (!isEtcdLog && !this.hasSentMessages)
+      return 'the field "sent" missing or empty in every line (list the messages that a step sends)';
+    if (term <= (this.initialTerms.get(from) ?? -1))
+      return `the lines of ${from} before its first start missing`;
+    return allowsSkew && lastLine < lineNumber ? `the log of ${from} ending before this line` : undefined;
   }
 }

@@ -6,6 +6,7 @@
  * on after a line is refused, and notice what a mistake in the rules would let pass. Only the order of each
  * server's own lines matters. An entry is identified by its index and its term.
  */
+import { findFirstIndex } from '../../histories/positions.ts';
 import type { TraceReport } from '../report.ts';
 import type { NumberedLine } from '../run.ts';
 import type { FactLine, Message, State } from './facts.ts';
@@ -164,7 +165,7 @@ export class SafetyMonitor {
     const { committed } = this;
     const { actor } = line.content;
     let { first, last } = span;
-    let end = this.countSpansUpTo(last + 1);
+    let end = findFirstIndex(committed, (other) => other.first > last + 1);
     if (committed[end - 1]?.first === last + 1 && committed[end - 1]?.term !== span.term) end -= 1;
 
     // The spans from `start` to `end` overlap or adjoin the new span, and are merged with it.
@@ -189,18 +190,6 @@ export class SafetyMonitor {
     }
     const { server, place } = start < end ? committed[start]! : { server: actor, place: line.place };
     committed.splice(start, end - start, { first, last, term: span.term, server, place });
-  }
-
-  /** Returns the number of committed spans that start at or before `index`. */
-  private countSpansUpTo(index: number): number {
-    let low = 0;
-    let high = this.committed.length;
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      if (this.committed[middle]!.first <= index) low = middle + 1;
-      else high = middle;
-    }
-    return low;
   }
 
   private report(property: Contradiction['property'], line: NumberedLine<FactLine>, facts: string): void {

@@ -39,7 +39,7 @@ export interface Cluster {
 }
 
 /** A server, as far as the lines of a trace reveal it. The rules (rules.ts) update this object in place. */
-export interface Server {
+export class Server {
   readonly name: string;
   /**
    * Whether the state that a line of the trace reports is already on disk. If not, the server sends itself a
@@ -49,85 +49,61 @@ export interface Server {
   readonly reportsDurableState: boolean;
   readonly cluster: Cluster;
   /** Whether no line has reported the server's state yet. */
-  isNew: boolean;
+  isNew = true;
   /** Whether the server has started or restarted, and has not reported its state since. */
-  isStarting: boolean;
+  isStarting = false;
   /** Whether the server, at its last start, might have had log entries after its snapshot. */
-  hasEntries: boolean;
-  role: State['role'];
-  term: number;
-  vote: string | null;
+  hasEntries = false;
+  role: State['role'] = 'follower';
+  term = 0;
+  vote: string | null = null;
   log: Log;
   /** The index of the last committed entry. */
-  commit: number;
+  commit = 0;
   /** The latest state that is known to be on disk. */
   disk: DurableState;
   /** The version of the current state. */
-  version: number;
+  version = 1;
   /** The logs that the server has replaced in memory, and that its disk may still have. */
-  replacedLogs: FormerLog[];
-  lifetime: Lifetime;
+  replacedLogs: FormerLog[] = [];
+  lifetime: Lifetime = {};
   /** The last message received. */
   lastReceived: SentMessage | undefined;
 
   /** The servers that have voted for this server, while it is a candidate. */
-  votes: Set<string>;
+  readonly votes = new Set<string>();
   /** The paper's matchIndex of each server, while this server is the leader. */
-  matchIndexes: Map<string, number>;
+  readonly matchIndexes = new Map<string, number>();
   /** The index of the last entry that may be a configuration change, while this server is the leader. */
-  lastChangeIndex: number;
+  lastChangeIndex = 0;
 
   /** The last index at which a follower's log is known to match the log of the leader of its term. */
-  indexMatchingLeader: number;
+  indexMatchingLeader = 0;
   /** The highest commit index that the server may adopt from the leaders' append requests. */
-  learnedCommit: number;
+  learnedCommit = 0;
 
   /** The servers whose votes count: one set, or the new and the old set during a joint reconfiguration. */
   configuration: Configuration;
   /** The index of the entry that `configuration` comes from; -1 after a start, when that is unknown. */
-  configurationIndex: number;
+  configurationIndex = 0;
   /** The voters to which the server last announced that it would switch. */
-  announced: readonly string[];
+  announced: readonly string[] = [];
   /**
    * The number of entries with which the server bootstraps a new cluster, one for each founder; 0 if it is
    * not bootstrapping, or has applied them all.
    */
-  foundingEntries: number;
-}
+  foundingEntries = 0;
 
-/** Creates a server as it is before its first line: a follower in term 0. */
-export const createServer = (
-  name: string,
-  log: Log,
-  reportsDurableState: boolean,
-  cluster: Cluster,
-): Server => ({
-  name,
-  cluster,
-  reportsDurableState,
-  isNew: true,
-  isStarting: false,
-  hasEntries: false,
-  role: 'follower',
-  term: 0,
-  vote: null,
-  log,
-  commit: 0,
-  disk: { term: 0, vote: null, log, version: 0 },
-  version: 1,
-  replacedLogs: [],
-  lifetime: {},
-  lastReceived: undefined,
-  votes: new Set(),
-  matchIndexes: new Map(),
-  lastChangeIndex: 0,
-  indexMatchingLeader: 0,
-  learnedCommit: 0,
-  configuration: log.configuration,
-  configurationIndex: 0,
-  announced: [],
-  foundingEntries: 0,
-});
+  /** Creates a server as it is before its first line: a follower in term 0. */
+  constructor(name: string, log: Log, reportsDurableState: boolean, cluster: Cluster) {
+    this.name = name;
+    this.reportsDurableState = reportsDurableState;
+    this.cluster = cluster;
+    this.log = log;
+    this.disk = { term: 0, vote: null, log, version: 0 };
+    this.configuration = log.configuration;
+  }
+}
 
 /**
  * Returns a test of whether a server counts towards a majority for a candidate or leader. The servers in

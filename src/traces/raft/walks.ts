@@ -6,7 +6,6 @@ import { raftTopologyOf } from '../../../spec/raft/model/configuration.ts';
 import type { ServerEvent, ServerState } from '../../../spec/raft/states.ts';
 import type { AnySystem } from '../../systems/registry.ts';
 import { TRACE_FORMAT } from '../../systems/trace-format.ts';
-import type { Message } from './facts.ts';
 import { RaftTraceHeader, RaftTraceLine } from './plain.ts';
 
 type ServerStep = LocalStep<ServerState, RaftMessage, ServerEvent | { readonly type: 'crash' }>;
@@ -35,29 +34,16 @@ function toTraceLine({ actor, event, after }: ServerStep, sent: readonly RaftMes
   return RaftTraceLine.parse({
     event: event.type in traceEvents ? traceEvents[event.type as keyof typeof traceEvents] : 'stepped',
     actor,
-    ...(event.type === 'receive' && {
-      message: toTraceMessages(event.message).find(({ to }) => to === actor),
-    }),
+    ...(event.type === 'receive' && { message: toTraceMessage(event.message) }),
     state: { role, term, vote, log: log.length, commit },
-    sent: sent.flatMap(toTraceMessages),
+    sent: sent.flatMap((message) => toTraceMessage(message) ?? []),
   });
 }
 
-/**
- * Converts a message of the specification to one trace message for each recipient. Messages to and from
- * clients are not traced.
- */
-function toTraceMessages(message: RaftMessage): Message[] {
-  switch (message.type) {
-    case 'vote':
-      // The specification sends a vote only if it is granted.
-      return message.to.map((to) => ({ ...message, to, granted: true }));
-    case 'append':
-      return message.to.map((to) => ({ ...message, to, entries: message.entries.length }));
-    case 'request-vote':
-    case 'appended':
-      return message.to.map((to) => ({ ...message, to }));
-    default:
-      return [];
-  }
+/** Converts a message of the specification to the form in a trace. Messages to and from clients are not traced. */
+function toTraceMessage(message: RaftMessage): object | undefined {
+  // The specification sends a vote only if it is granted.
+  if (message.type === 'vote') return { ...message, granted: true };
+  if (message.type === 'append') return { ...message, entries: message.entries.length };
+  return message.type === 'request-vote' || message.type === 'appended' ? message : undefined;
 }
