@@ -10,10 +10,9 @@
 
 import type { ReplicaState } from '../../../../../spec/multi-paxos/full/states.ts';
 import type { LogMessage } from '../../../../../spec/multi-paxos/message.ts';
-import type { Clock, NodeId, PeerMessage, ServiceMessage } from '../../contracts/interfaces.ts';
+import type { Clock, NodeId, PeerMessage, ServiceMessage, Transport } from '../../contracts/interfaces.ts';
 import type { Probe } from '../../contracts/probe.ts';
 import type { SnapshotFetch, SnapshotMachine } from '../../contracts/snapshot-messages.ts';
-import type { FlowControl } from '../flow-control.ts';
 import { SnapshotReceiver } from './receiver.ts';
 import { SnapshotSender } from './sender.ts';
 
@@ -26,12 +25,16 @@ const LARGE_SNAPSHOT_PIECES = 16;
 type Receive = (from: NodeId, messages: readonly (LogMessage | Probe | ServiceMessage)[]) => void;
 type Progress = Pick<ReplicaState, 'applied' | 'truncated'>;
 
+/** The layer below this one: ../flow-control.ts. */
+interface FlowControlledTransport extends Pick<Transport, 'send' | 'pieceBytes'> {
+  start(receive: Parameters<Transport['start']>[0], onDisconnect: (peer: NodeId) => void): void;
+  isInReach(peer: NodeId): boolean;
+  isSlow(peer: NodeId): boolean;
+  hasAnswered(peer: NodeId, time: number): boolean;
+}
+
 interface SnapshotTransportOptions {
-  /** The layer below this one. */
-  readonly transport: Pick<
-    FlowControl,
-    'start' | 'send' | 'pieceBytes' | 'isInReach' | 'isSlow' | 'hasAnswered'
-  >;
+  readonly transport: FlowControlledTransport;
   readonly machine: SnapshotMachine;
   readonly clock: Clock;
   /** The time in milliseconds after which a request for a piece is repeated. */
