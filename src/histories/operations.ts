@@ -8,7 +8,7 @@
  */
 import type { KeyValues } from '../../spec/multi-paxos/key-value.ts';
 import { InputError } from '../support/input-error.ts';
-import type { HistoryCommand, HistoryLine, HistoryReply, Operation } from './format.ts';
+import type { HistoryCommand, HistoryLine, Operation } from './format.ts';
 
 /** The places of an operation's invocation and reply in a history. */
 export type Interval = Pick<Operation, 'invoked' | 'returned' | 'times'>;
@@ -17,10 +17,8 @@ export type Interval = Pick<Operation, 'invoked' | 'returned' | 'times'>;
 export interface Operations {
   /** The operations that did not fail, in the order of their invocations. */
   readonly operations: readonly Operation[];
-  /** The number of failed operations. */
-  readonly failed: number;
   /** The failed operations. Their `returned` is the line that reports the failure. */
-  readonly failures?: readonly Operation[];
+  readonly failures: readonly Operation[];
   /** The initial values of keys. */
   readonly initial?: KeyValues;
   /** Initial values that the history suggests, if the user has given none. */
@@ -88,7 +86,7 @@ export class OperationPairer {
     if (type === 'return') {
       invocation.command = line.command ?? invocation.command;
       invocation.returned = lineNumber;
-      invocation.reply = normalizeReply(invocation.command, line.reply);
+      invocation.reply = line.reply;
       if (time !== undefined) invocation.times = [invocation.times?.[0], time];
     }
     if (type !== 'fail') return;
@@ -98,12 +96,7 @@ export class OperationPairer {
 
   /** Returns the operations of all lines added. An operation that is still pending has an unknown outcome. */
   end(): Operations {
-    const { failures } = this;
-    return {
-      operations: this.operations.filter((operation) => operation !== null),
-      failed: failures.length,
-      failures,
-    };
+    return { operations: this.operations.filter((operation) => operation !== null), failures: this.failures };
   }
 
   private createOutOfTurnError(
@@ -119,15 +112,6 @@ export class OperationPairer {
       `${this.describeLine(lineNumber)}: "${type}" of client ${JSON.stringify(client)}: ${expected}`,
     );
   }
-}
-
-/**
- * For an append or a lock command, replaces a successful reply by `done`, which means "succeeded, with any
- * result". Only success or refusal matters for these commands, so a refusal is kept.
- */
-function normalizeReply({ op }: HistoryCommand, reply: HistoryReply): HistoryReply {
-  const revealsNothing = op === 'append' || op === 'acquire' || op === 'release';
-  return revealsNothing && !('refused' in reply) ? { done: true } : reply;
 }
 
 /**
@@ -157,11 +141,11 @@ export function listEndpoints(operations: readonly Interval[]) {
 }
 
 /** Returns the counts that a report gives of a history. */
-export function countOperations({ operations, failed }: Operations) {
+export function countOperations({ operations, failures }: Operations) {
   return {
     operations: operations.length,
     unknown: operations.filter(({ returned }) => returned === null).length,
-    failed,
+    failed: failures.length,
     clients: new Set(operations.map(({ client }) => client)).size,
   };
 }

@@ -207,17 +207,15 @@ export class Search<Operation extends Interval, M extends Machine = Machine> {
   private nextCandidate(after: number): number {
     const window = this.events.window();
     const candidates = this.selectCandidates(window);
-    const wantsIndeterminate = after !== NONE && this.replies[after] === NONE;
+    const ordered = [
+      ...candidates.filter((operation) => this.replies[operation] !== NONE),
+      ...candidates.filter((operation) => this.replies[operation] === NONE),
+    ];
     const passesLookahead = this.createLookaheadTest(window);
-    const next = this.findFittingCandidate(candidates, after, wantsIndeterminate, passesLookahead);
-    return next === NONE && !wantsIndeterminate
-      ? this.findFittingCandidate(
-          candidates,
-          /* after */ NONE,
-          /* wantsIndeterminate */ true,
-          passesLookahead,
-        )
-      : next;
+    for (const operation of ordered.slice(ordered.indexOf(after) + 1))
+      if (this.fits(operation) && passesLookahead(operation) && !this.mustWaitForEqual(operation, candidates))
+        return operation;
+    return NONE;
   }
 
   /** Returns the pending operations that must be tried. */
@@ -241,25 +239,6 @@ export class Search<Operation extends Interval, M extends Machine = Machine> {
   /** Returns whether a reply of the machine explains the recorded reply of a complete operation. */
   protected acceptsReply(operation: number, reply: number): boolean {
     return reply === this.replies[operation];
-  }
-
-  /**
-   * Returns the first candidate after the operation `after` that can be linearized next, or NONE. If `after`
-   * is NONE, starts at the first candidate. Considers only the indeterminate candidates if
-   * `wantsIndeterminate` is set, and otherwise only the complete ones.
-   */
-  private findFittingCandidate(
-    candidates: readonly number[],
-    after: number,
-    wantsIndeterminate: boolean,
-    passesLookahead: (operation: number) => boolean,
-  ): number {
-    for (let index = candidates.indexOf(after) + 1; index < candidates.length; index++) {
-      const operation = candidates[index]!;
-      if ((this.replies[operation] === NONE) !== wantsIndeterminate || !this.fits(operation)) continue;
-      if (passesLookahead(operation) && !this.mustWaitForEqual(operation, candidates)) return operation;
-    }
-    return NONE;
   }
 
   /** Returns a pending read-only operation that can be linearized next, or NONE. */

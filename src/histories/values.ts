@@ -67,7 +67,7 @@ export function guessInitialValues({ operations }: Operations, candidates: reado
  */
 export function findFailedWrite(
   { command, reply, line }: Violation,
-  { operations, failures = [] }: Operations,
+  { operations, failures }: Operations,
 ): Pick<Violation, 'failedWrite'> {
   const isBefore = ({ invoked }: Operation) => invoked < line;
   const written = new Set(
@@ -92,7 +92,7 @@ export function readsUnknownInitialValue(violation: Violation, history: Operatio
   const usedKeys = new Set(earlier.flatMap(keysOf));
   const assumed = new Map(history.initial ?? history.guessed);
   const written = new Set(
-    [...history.operations, ...(history.failures ?? [])]
+    [...history.operations, ...history.failures]
       .filter(({ invoked }) => invoked < violation.line)
       .flatMap(({ command }) => listWrittenValues(command).map(serialize)),
   );
