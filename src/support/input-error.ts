@@ -57,9 +57,10 @@ export function parseInput<S extends z.ZodType>(
   schema: S,
   input: unknown,
   place: PlaceFormatter,
+  formatValue?: Parameters<typeof zodToInputError>[3],
 ): z.infer<S> {
   const parsed = schema.safeParse(input);
-  if (!parsed.success) throw zodToInputError(parsed.error, input, place);
+  if (!parsed.success) throw zodToInputError(parsed.error, input, place, formatValue);
   return parsed.data;
 }
 

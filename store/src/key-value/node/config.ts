@@ -4,8 +4,8 @@ import { mapValues } from '../../../../src/support/collections.ts';
 import {
   describeValueType,
   InputError,
+  parseInput,
   previewValue,
-  zodToInputError,
 } from '../../../../src/support/input-error.ts';
 import { readJson } from '../../../../src/support/read-input.ts';
 import { Addresses, NodeId } from '../../node/contracts/interfaces.ts';
@@ -62,17 +62,11 @@ export const NodeConfig = z
   })
   .check(({ value, issues }) => {
     if (issues.length > 0) return;
-    const { node, nodes, first = [], settings } = value;
+    const { node, nodes, first = [] } = value;
     const addIssue = (path: (string | number)[], input: unknown, message: string) =>
       issues.push({ code: 'custom', path, input, message });
     if (!Object.hasOwn(nodes, node))
       addIssue(['node'], node, `expected one of ${Object.keys(nodes).join(', ') || 'the nodes'}`);
-    if (settings.window > settings.changesAfter)
-      addIssue(
-        ['settings', 'window'],
-        settings.window,
-        `expected at most the value of changesAfter (${settings.changesAfter})`,
-      );
     if (new Set(first).size < first.length) addIssue(['first'], first, 'expected each node once');
   });
 export type NodeConfig = z.infer<typeof NodeConfig>;
@@ -133,17 +127,15 @@ export function checkClearText(config: NodeConfig): void {
  */
 export function readConfig(file: string): NodeConfig {
   const input = readJson(file, 'the configuration of a node', /* isSecret */ true);
-  const parsed = NodeConfig.safeParse(input);
-  if (!parsed.success)
-    throw zodToInputError(
-      parsed.error,
-      input,
-      (path) => [file, ...path.map(String)].join(': '),
-      describeValue,
-    );
+  const config = parseInput(
+    NodeConfig,
+    input,
+    (path) => [file, ...path.map(String)].join(': '),
+    describeValue,
+  );
 
   const toAbsolute = (path: string) => (isAbsolute(path) ? path : resolve(dirname(file), path));
-  const { data, tls } = parsed.data;
+  const { data, tls } = config;
   const absoluteTls = mapValues(tls, (files) => files && mapValues(files, toAbsolute)) as NodeConfig['tls'];
-  return { ...parsed.data, data: toAbsolute(data), tls: absoluteTls };
+  return { ...config, data: toAbsolute(data), tls: absoluteTls };
 }

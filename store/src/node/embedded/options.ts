@@ -5,8 +5,8 @@ import type { StateMachine } from '../../../../spec/multi-paxos/state-machine.ts
 import {
   describeValueType,
   InputError,
+  parseInput,
   previewValue,
-  zodToInputError,
 } from '../../../../src/support/input-error.ts';
 import { HostAndPort, NodeId, parseHostAndPort } from '../contracts/interfaces.ts';
 import { EXPANDED_SECRET, isUnexpanded } from '../contracts/secret.ts';
@@ -82,21 +82,19 @@ type ParsedOptions = Pick<z.infer<typeof Options>, 'folder' | 'peers' | 'firstSt
 
 /** @throws InputError if an option is invalid */
 export function parseOptions<State>(given: NodeOptions<State>, caller = 'startNode'): ParsedOptions {
-  const parsed = Options.safeParse(given);
-  if (!parsed.success)
-    throw zodToInputError(
-      parsed.error,
-      given,
-      (path) => [caller, ...path.map(String)].join(': '),
-      (value, path) =>
-        path.includes('key') || Object(value) === value ? describeValueType(value) : previewValue(value),
-    );
+  const options = parseInput(
+    Options,
+    given,
+    (path) => [caller, ...path.map(String)].join(': '),
+    (value, path) =>
+      path.includes('key') || Object(value) === value ? describeValueType(value) : previewValue(value),
+  );
   const conflict =
-    findConflict(parsed.data) ?? findJsonProblems(given.machine.initial, 'machine.initial').notJson;
+    findConflict(options) ?? findJsonProblems(given.machine.initial, 'machine.initial').notJson;
   if (conflict) throw new InputError(`${caller}: ${conflict}`);
 
-  const { id = 'n1', key = '', peers, folder, tls, settings } = parsed.data;
-  const { first = peers ? Object.keys(peers) : [id], firstStart = peers && false } = parsed.data;
+  const { id = 'n1', key = '', peers, folder, tls, settings } = options;
+  const { first = peers ? Object.keys(peers) : [id], firstStart = peers && false } = options;
   return {
     id,
     key,
@@ -110,9 +108,7 @@ export function parseOptions<State>(given: NodeOptions<State>, caller = 'startNo
 }
 
 function findConflict(options: z.infer<typeof Options>): string | undefined {
-  const { id, peers, key, settings } = options;
-  if (settings.window > settings.changesAfter)
-    return `settings: window: ${settings.window}: expected at most the value of changesAfter (${settings.changesAfter})`;
+  const { id, peers, key } = options;
   if (!peers) {
     // Three nodes whose `peers` is undefined by mistake would each run a cluster of their own.
     const option = (['key', 'first', 'listen', 'tls'] as const).find((name) => options[name] !== undefined);

@@ -17,8 +17,7 @@ export const backOff = (firstWaitMs: number, repetitions: number): number =>
 /** The default number of slots after which a membership change is in force. */
 export const DEFAULT_CHANGES_AFTER = 64;
 
-/** The timeouts and limits of a node (store/docs/node.md). Times are in milliseconds, and sizes are in bytes. */
-export const Settings = z.strictObject({
+const SettingsFields = z.strictObject({
   /** The interval between the leader's heartbeats. */
   heartbeat: milliseconds.default(50),
   /**
@@ -63,6 +62,12 @@ export const Settings = z.strictObject({
   clientBytes: bytes.default(256 * 1024 * 1024),
   /** The replicated log is truncated at the latest when it holds this many applied slots. */
   keptSlots: count.default(1000),
+});
+
+/** The timeouts and limits of a node (store/docs/node.md). Times are in milliseconds, and sizes are in bytes. */
+export const Settings = SettingsFields.check(({ value: { window, changesAfter }, issues }) => {
+  const message = `expected at most the value of changesAfter (${changesAfter})`;
+  if (window > changesAfter) issues.push({ code: 'custom', path: ['window'], input: window, message });
 });
 export type Settings = z.infer<typeof Settings>;
 
