@@ -72,7 +72,9 @@ export class TtlRequests {
     keptReplyBytes = 0,
   ): void {
     const { clock, settings } = this.parts;
-    this.enqueue({ commands, done, keptReplyBytes, deadline: clock.now() + settings.timeout, resendAt: 0 });
+    const request = { commands, done, keptReplyBytes, deadline: clock.now() + settings.timeout, resendAt: 0 };
+    this.waiting.set(++this.lastId, request);
+    this.sendQuery(this.lastId, request);
   }
 
   /**
@@ -99,12 +101,6 @@ export class TtlRequests {
 
   stop(): void {
     for (const [id, request] of this.waiting) this.refuse(id, request, { kind: 'stopping' });
-  }
-
-  private enqueue(request: TtlRequest): void {
-    const id = ++this.lastId;
-    this.waiting.set(id, request);
-    this.sendQuery(id, request);
   }
 
   private refuse(id: number, request: TtlRequest, reason: RequestRefusal): void {
