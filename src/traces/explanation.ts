@@ -52,15 +52,10 @@ export type Explanation = Explained | Refused;
 /** Returns the recipients of the message with this key, or undefined if it has not been sent. */
 export type RecipientFinder = (key: string) => readonly ActorId[] | undefined;
 
-/**
- * Returns the initial state of an actor. The role's initial state is copied, to avoid a memory leak: the
- * outcomes of transitions are cached (see participants.ts) for as long as their state object lives, and each
- * outcome refers to the next state. The role's own object lives forever, and would therefore keep all later
- * states in memory.
- */
+/** Returns the initial state of an actor. */
 export function createInitialParticipantState(participant: Participant): ParticipantState {
   return {
-    state: { ...participant.initial },
+    state: participant.initial,
     disk: participant.durable(participant.initial),
     unwrittenSteps: [],
     isDown: false,

@@ -36,15 +36,11 @@ const CHARS_PER_WEIGHT_UNIT = 300;
 export const memoryWeight = (text: string): number =>
   Math.max(1, Math.ceil(text.length / CHARS_PER_WEIGHT_UNIT));
 
-/** The limit on the distinct recipient lists that are interned. A real system uses only a few. */
-const MAX_INTERNED_RECIPIENT_LISTS = 1000;
-
 /**
  * The set of messages sent so far. Receiving a message does not remove it, because messages may be
  * duplicated. When the set exceeds its limit, the oldest messages are forgotten.
  *
  * There may be a hundred thousand messages, so each is stored only as its key and its list of recipients.
- * Equal lists are *interned*: they share one array.
  *
  * A network may be an overlay on a parent network. The overlay sees the parent's messages, but never changes
  * the parent. This lets the search for unlogged steps (bridge.ts) try many runs from the same state.
@@ -52,8 +48,6 @@ const MAX_INTERNED_RECIPIENT_LISTS = 1000;
 export class Network {
   /** The recipients of each message, by message key, with the oldest message first. */
   private readonly recipientsByKey = new Map<string, readonly ActorId[]>();
-  /** The interned recipient lists, by their JSON. */
-  private readonly internedLists = new Map<string, readonly ActorId[]>();
   private readonly parent: Network | undefined;
   private readonly maxWeight: number;
   private totalWeight = 0;
@@ -86,7 +80,7 @@ export class Network {
     if (earlierRecipients && recipients.length === earlierRecipients.length) return false;
 
     if (!this.recipientsByKey.has(key)) this.totalWeight += memoryWeight(key);
-    this.recipientsByKey.set(key, this.internRecipients(recipients));
+    this.recipientsByKey.set(key, recipients);
 
     while (this.totalWeight > this.maxWeight && this.recipientsByKey.size > 1) {
       this.evictionOrder ??= this.recipientsByKey.keys();
@@ -103,13 +97,5 @@ export class Network {
     for (const [key, to] of [...this.recipientsByKey].reverse())
       if (to.includes(actor)) yield { ...JSON.parse(key), to } as AnyMessage;
     if (this.parent) yield* this.parent.messagesSentTo(actor);
-  }
-
-  private internRecipients(recipients: readonly ActorId[]): readonly ActorId[] {
-    const json = JSON.stringify(recipients);
-    const interned = this.internedLists.get(json);
-    if (interned) return interned;
-    if (this.internedLists.size < MAX_INTERNED_RECIPIENT_LISTS) this.internedLists.set(json, recipients);
-    return recipients;
   }
 }
