@@ -46,7 +46,7 @@ export class EventList {
   /** The position, indexed by event id. */
   private readonly positions: Int32Array;
 
-  /** @param hidden operations whose invocations stay out of the list until `insertAfter` adds them */
+  /** @param hidden operations whose invocations stay out of the list until `insert` adds them */
   constructor(operations: readonly Interval[], hidden: ReadonlySet<number>) {
     const count = 2 * operations.length + 2;
     this.next = new Int32Array(count).fill(NONE);
@@ -62,7 +62,7 @@ export class EventList {
     for (const [position, event] of this.events.entries()) {
       this.positions[event] = position;
       if (!isReply(event) && hidden.has(operationOf(event))) continue;
-      this.insert(event, last);
+      this.insertAfter(event, last);
       last = event;
     }
   }
@@ -85,24 +85,9 @@ export class EventList {
     };
   }
 
-  /**
-   * Inserts an event at its place in history order.
-   *
-   * @param unlinkedHint an earlier event that was just unlinked. It only says where to start looking for the
-   *   place: other events may lie between the two.
-   */
-  insertAfter(event: number, unlinkedHint: number): void {
-    this.insert(event, this.findEventBefore(event, unlinkedHint));
-  }
-
-  /** Inserts an invocation that precedes the first remaining reply, at its place in history order. */
-  insertPending(event: number): void {
-    let before = HEAD;
-    for (let next = this.next[HEAD]!; next !== NONE; next = this.next[next]!) {
-      if (this.positions[next]! > this.positions[event]!) break;
-      before = next;
-    }
-    this.insert(event, before);
+  /** Inserts an event at its place in history order. */
+  insert(event: number): void {
+    this.insertAfter(event, this.findEventBefore(event));
   }
 
   has(event: number): boolean {
@@ -127,28 +112,19 @@ export class EventList {
     if (after !== NONE) this.previous[after] = event;
   }
 
-  private insert(event: number, before: number): void {
+  private insertAfter(event: number, before: number): void {
     this.previous[event] = before;
     this.next[event] = this.next[before]!;
     this.link(event);
   }
 
-  /**
-   * Returns the listed event after which `event` belongs. Scans the list forwards from where `unlinkedHint`
-   * was. If that scan meets a reply first, scans the history backwards from `event` instead.
-   */
-  private findEventBefore(event: number, unlinkedHint: number): number {
+  /** Returns the listed event after which `event` belongs. */
+  private findEventBefore(event: number): number {
     const position = this.positions[event]!;
-    let before = this.previous[unlinkedHint]!;
-    for (
-      let current = this.next[before]!;
-      current !== NONE && this.positions[current]! < position;
-      current = this.next[current]!
-    ) {
-      before = current;
-      if (isReply(current)) break;
+    for (let before = HEAD; !isReply(before); before = this.next[before]!) {
+      const next = this.next[before]!;
+      if (next === NONE || this.positions[next]! > position) return before;
     }
-    if (!isReply(before)) return before;
     // After the first reply nearly every event is in the list, so scanning backwards finds the nearest listed
     // event quickly.
     let last = position - 1;

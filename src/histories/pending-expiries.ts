@@ -75,7 +75,7 @@ export class PendingExpiries {
         if (findLease(stateOf(lease.key), lease.key) !== lease.lease)
           change(
             () => events.unlink(event),
-            () => events.insertPending(event),
+            () => events.insert(event),
           );
       } else if (kind !== undefined) {
         if (pendingKinds.has(kind))
@@ -110,6 +110,6 @@ export class PendingExpiries {
     const leases = this.parked.get(kind)!;
     const { write, expiry } = leases.pop()!;
     if (leases.length === 0) this.parked.delete(kind);
-    for (const operation of [write, expiry]) this.events.insertPending(invocationEventOf(operation));
+    for (const operation of [write, expiry]) this.events.insert(invocationEventOf(operation));
   }
 }

@@ -318,11 +318,10 @@ export class Search<Operation extends Interval, M extends Machine = Machine> {
     const { events } = this;
     const { state } = this.machine.apply(this.state, this.commands[operation]!);
     this.last = { before: this.last, operation, state, isForced, length: (this.last?.length ?? 0) + 1 };
-    const invocation = invocationEventOf(operation);
-    events.unlink(invocation);
+    events.unlink(invocationEventOf(operation));
     if (this.operations[operation]!.returned !== null) events.unlink(replyEventOf(operation));
     const successor = this.successor[operation]!;
-    if (successor !== NONE) events.insertAfter(invocationEventOf(successor), invocation);
+    if (successor !== NONE) events.insert(invocationEventOf(successor));
   }
 
   /** Undoes steps up to and including the last unforced step. Returns that step's operation, or NONE. */
