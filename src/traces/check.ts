@@ -16,7 +16,6 @@ import {
   type TraceRunStep,
 } from './run.ts';
 import { findRootCause, withVerdict } from './verdict.ts';
-import type { TraceWindow } from './window.ts';
 
 /**
  * The window of recent lines grows to twice this size, and then this many of its oldest lines become final.
@@ -48,7 +47,7 @@ export class TraceChecker {
   private readonly contradictionChecker: ContradictionChecker;
   /** The run up to the start of the window, which is final. Without `--bridge`, that is the whole run. */
   private readonly finalizedRun: TraceRun;
-  /** The recent lines, before which hidden steps may still be inserted. It stays empty without `--bridge`. */
+  /** The recent lines, before which hidden steps may still be inserted. Without `--bridge`, no line stays here. */
   private windowLines: NumberedLine[] = [];
   /** The current explanation of the trace. It is replaced whenever a new plan is found. */
   private run: TraceRun;
@@ -79,21 +78,14 @@ export class TraceChecker {
     this.contradictionChecker.feed(line);
     if (line.content.event === 'received') this.noteDelivery(line.content.message, line.content.actor);
 
-    // `bounds.bridge` is the maximum number of hidden steps between two lines of an actor.
-    const isBridging = this.bounds.bridge > 0;
-    // Refuse a line that has waited longer than the skew allows. Without `--bridge`, `bridgeOrRefuse` can
-    // only refuse. With `--bridge`, `explainPendingLines` makes this test instead.
-    if (!this.refusal && !isBridging && this.exceedsSkew(line)) this.bridgeOrRefuse();
-
-    if (this.refusal) this.checkForLateSend(line);
-    else if (isBridging) {
+    if (!this.refusal) {
       this.windowLines.push(line);
       this.explainPendingLines();
-      if (this.windowLines.length > 2 * WINDOW_LINES) this.shrinkWindow();
-    } else {
-      this.run.feed(line);
-      if (this.isStuckForGood()) this.bridgeOrRefuse();
+      if (this.bounds.bridge === 0) this.windowLines = [];
+      else if (this.windowLines.length > 2 * WINDOW_LINES) this.shrinkWindow();
     }
+    // The run has not had this line if an earlier line was refused.
+    if (line.number > this.run.lastFedLineNumber) this.checkForLateSend(line);
   }
 
   /** Whether the trace has had no line after its header. */
@@ -120,7 +112,7 @@ export class TraceChecker {
     // At the real end of the trace, no further line can send the messages that other lines still wait for.
     while (!this.refusal && this.run.firstUnexplainedLine && stopped === undefined) {
       this.bridgeOrRefuse();
-      if (this.bounds.bridge > 0) this.explainPendingLines();
+      this.explainPendingLines();
     }
     // The run records its steps only with `--bridge`.
     for (const step of this.run.recordedSteps ?? []) this.finalizeStep(step);
@@ -160,10 +152,6 @@ export class TraceChecker {
     }
   }
 
-  private getWindow(): TraceWindow {
-    return { base: this.finalizedRun, lines: this.windowLines };
-  }
-
   /**
    * Returns whether a line comes too late, by the allowed skew, to help explain the first unexplained line.
    */
@@ -197,7 +185,8 @@ export class TraceChecker {
     const stuck = this.findFirstStuckLine() as StuckLine;
     const { participants, bounds } = this;
     if (bounds.bridge > 0) {
-      const found = new BridgeSearch(participants, this.getWindow(), stuck.line, bounds).find(this.plan);
+      const window = { base: this.finalizedRun, lines: this.windowLines };
+      const found = new BridgeSearch(participants, window, stuck.line, bounds).find(this.plan);
       if (found) {
         this.plan = found.plan;
         this.run = found.run;
