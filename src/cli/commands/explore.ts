@@ -4,7 +4,6 @@
  * serves a page that shows the counterexample instead.
  */
 import { spawn } from 'node:child_process';
-import { once } from 'node:events';
 import { mkdtempDisposableSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -126,7 +125,10 @@ async function servePage(
   });
 
   onListening(`${server.url}/${page}`);
-  await Promise.race([once(process, 'SIGINT'), once(process, 'SIGTERM')]);
+  const { promise: stopped, resolve: stop } = Promise.withResolvers<unknown>();
+  process.on('SIGINT', stop).on('SIGTERM', stop);
+  await stopped;
+  process.off('SIGINT', stop).off('SIGTERM', stop);
   await server.close();
 }
 
