@@ -375,11 +375,14 @@ export const Report = z.strictObject({
   /** The wrong responses: the responses that are to blame for the counterexample, if there are any. */
   guiltyAnswers: z
     .strictObject({
-      /** False if several wrong responses violate the property together. */
+      /**
+       * True if each wrong response violates the property by itself, when all other responses are correct.
+       * False if the wrong responses violate the property together.
+       */
       alone: z.boolean(),
       /** The wrong responses. */
       answers: z.array(DifferingResponse),
-      /** In reports up to 0.12.0, the other responses in the run that differ from the correct ones. */
+      /** Other responses in the run that differ from the correct ones, but were not found to be necessary. */
       others: z.array(DifferingResponse),
     })
     .optional(),

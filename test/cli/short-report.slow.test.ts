@@ -135,7 +135,7 @@ describe('a report', () => {
   test('ends a violation with the property and the cause', async () => {
     const { stdout } = await synod('check', 'paxos', '--mutant', 'promise-not-durable');
     expect(stdout).toMatch(
-      /\n✗ violated: agreement.*\n {2}Cause \(step 7\):\n.*\n.*\n.*\n {4}a1 has forgotten what it must keep on disk/,
+      /\n✗ violated: agreement.*\n {2}Cause \(step 7\):\n.*\n.*\n {4}a1 has forgotten what it must keep on disk/,
     );
   });
 });

@@ -131,7 +131,7 @@ test.each<[mistake: string, edits: Edit[], testName: string, cause: RegExp]>([
       ],
     ],
     'passes the proposer',
-    /p\d should propose no second value in ballot 1\.p\d/,
+    /then sends prepare 1\.p\d\.\s+p\d should send prepare 2\.p\d/,
   ],
   [
     'a round that is read again after an await',

@@ -8,7 +8,7 @@ import {
   type Trace,
   WELL_BEHAVED_PROPERTY,
 } from '../../conformance/index.ts';
-import { findMutantCause } from '../../conformance/mutant-causes.ts';
+import { withWrongMutantResponses } from '../../conformance/mutant-causes.ts';
 import { formatCounterexampleLines } from '../../report/counterexample.ts';
 import { formatCause } from '../../report/print.ts';
 import {
@@ -73,7 +73,7 @@ export async function runReplay(file: string, options: Record<string, unknown>):
 
   const result = toReplayResult(replay, report.counterexample.steps.length);
   const summary = formatReplaySummary(result, `the current ${subject}`, report.counterexample.property);
-  const guiltyAnswers = findCause(report, replay, hasPrograms);
+  const guiltyAnswers = await findCause(report, replay, hasPrograms);
   const conclusion = [...formatCause({ guiltyAnswers }), summary];
   if (run.json) printJson({ ...result, ...(trace && { trace }) });
   else if (trace)
@@ -133,16 +133,17 @@ function toRecipe({ system, configuration, mutant, restricted }: ReportedSystem)
 }
 
 /** Returns the wrong responses behind the replayed run, if the saved check has named some. */
-function findCause(
+async function findCause(
   saved: ReplayableReport,
   { replayed: counterexample, system }: Replay,
   hasPrograms: boolean,
-): Report['guiltyAnswers'] {
+): Promise<Report['guiltyAnswers']> {
   if (!counterexample || !saved.guiltyAnswers) return undefined;
   // Programs that have changed since the check may fail for another reason.
   if (hasPrograms)
     return isSameJson(counterexample.steps, saved.counterexample.steps) ? saved.guiltyAnswers : undefined;
-  return findMutantCause({ ...saved, counterexample }, system, toRecipe(saved));
+  const replayed = { ...saved, counterexample, guiltyAnswers: undefined };
+  return (await withWrongMutantResponses(replayed, system, toRecipe(saved))).guiltyAnswers;
 }
 
 /** Opens a confirmed counterexample in the browser, and serves the page until Ctrl-C. */

@@ -38,7 +38,7 @@ export function testExplanations(open: OpenSite): void {
     const [address, steps] = [page.url(), await stepsOn(page)];
     expect(steps.flatMap((text, index) => (text.includes('◀ Cause') ? index + 1 : []))).toEqual([7]);
     expect(await page.locator('.past li.now .cause').innerText()).toMatch(
-      /^◀ Cause: a1 receives prepare 1\.p1 .* a1 should refuse, because it has promised the higher ballot 1\.p2\.$/,
+      /^◀ Cause: a1 receives prepare 1\.p2 .* a1 should send nothing instead\.$/,
     );
     await press(page, 'Undo');
     await press(page, 'Undo');

@@ -261,7 +261,7 @@ function findPairToDistinguish(
  * Finds a shortest sequence of inputs that distinguishes two states, by a breadth-first search over pairs of
  * states. Returns undefined if no such sequence is found within `MAX_STATE_PAIRS` pairs.
  */
-function findDistinguishingSequence(
+export function findDistinguishingSequence(
   pair: readonly [unknown, unknown],
   alphabet: readonly PaxosInput[],
   take: MealyMachine['take'],

@@ -97,7 +97,7 @@ export const recordVectorLine = (machine: BareMachine, inputs: readonly PaxosInp
  * Converts a vector to the published format. `reached` counts the steps before the suffix, `send` has the
  * expected messages, and `may` the optional ones.
  */
-function toVectorLine({ reached, steps }: Vector): VectorLine {
+export function toVectorLine({ reached, steps }: Vector): VectorLine {
   return {
     reached,
     steps: steps.map(({ input, send, may }) =>

@@ -1,18 +1,19 @@
 /** Explains a wrong step: what the program had received, what it did, and what it should do. */
-import { type Counterexample, isSameJson, type Report } from '../../../../model-check/internal.ts';
+import { isSameJson, type Report } from '../../../../model-check/internal.ts';
 import { paxosRoles, type Replicated } from '../../../../spec/index.ts';
-import { changesIn, type Membership } from '../../../../spec/multi-paxos/reconfiguration.ts';
-import { eventToInput, type OpaqueSystem, type PaxosInput } from '../../programs/local-state.ts';
+import { changesIn } from '../../../../spec/multi-paxos/reconfiguration.ts';
+import { eventToInput, type PaxosInput } from '../../programs/local-state.ts';
 import type { Self } from '../../programs/protocol.ts';
-import type { ExternalRole } from '../../programs/role.ts';
+import { type ExternalRole, indexRolesByActor } from '../../programs/role.ts';
 import type { ConformanceDraft } from '../../programs/stop-reason.ts';
 import { withPrograms } from '../../programs/system.ts';
 import { TIMER_ADVICE } from '../../programs/timer-advice.ts';
 import { WELL_BEHAVED_PROPERTY } from '../../programs/well-behaved.ts';
 import type { Labels } from '../setup/labels.ts';
 import type { Setup } from '../setup/setup.ts';
-import { computeResponse, createMachine, type PaxosActor } from '../vectors/machine.ts';
+import { createMachine } from '../vectors/machine.ts';
 import { recordVectorLine } from '../vectors/write.ts';
+import { toCluster } from './cluster.ts';
 import { Judge } from './judge.ts';
 import { Ledger } from './ledger.ts';
 import { hasOnlyExtraRecipients, listMisaddressedProposals } from './misaddressed.ts';
@@ -85,35 +86,10 @@ function buildVector(self: Self, events: readonly RunEvent[]): unknown {
   return recordVectorLine(createMachine(self), inputs);
 }
 
-/** Lets the judge observe the run of a search. The report lacks logs and repeated messages, so the actors take the steps again. */
-export function judgeCounterexample(
-  { steps: reported }: Counterexample,
-  system: OpaqueSystem,
-  membership: Membership,
-) {
-  const statesByActor = new Map(system.actors.map(({ name, initial }) => [name, [initial]]));
-  const steps = reported.map(({ actor: name, role, event }): Step => {
-    const actor = system.actors.find((each) => each.name === name) as PaxosActor;
-    const states = statesByActor.get(name)!;
-    const before = states.at(Object(event).lost ? -2 : -1);
-    const { state, send } = computeResponse(actor, before, eventToInput(event as never) as PaxosInput);
-    if (!isSameJson(state, states.at(-1))) states.push(state);
-    return {
-      actor: name,
-      event: event as RunEvent,
-      send,
-      log: role === 'replica' ? (state as Replicated) : undefined,
-    };
-  });
-  const ledger = new Ledger(membership);
-  const acceptors = system.actors.filter(({ role }) => role === 'acceptor').map(({ name }) => name);
-  const judge = new Judge(ledger, steps, acceptors);
-  return { steps, ledger, breaches: steps.flatMap((step) => judge.observe(step)) };
-}
-
 /**
  * Adds the first step of a search's counterexample in which a program breaks a duty, or else sends a proposal to the
- * wrong acceptors.
+ * wrong acceptors. If the report already has wrong responses, the duty only rewords the one in that step, because a
+ * duty also says why the response is wrong.
  */
 export function withCause(
   report: ConformanceDraft,
@@ -125,21 +101,24 @@ export function withCause(
   const isJudgeable = !configuration['allowDisjointQuorums'];
   if (!counterexample || !isJudgeable || counterexample.property === WELL_BEHAVED_PROPERTY) return report;
 
-  const { steps, ledger, breaches } = judgeCounterexample(
-    counterexample,
-    withPrograms({ ...setup, isWithinBounds: () => true }, roles),
-    setup.selves.find((self) => self.role === 'proposer' || self.role === 'leader')!,
-  );
+  const roleByActor = indexRolesByActor(roles);
+  const ledger = new Ledger(setup.selves.find((self) => self.role === 'proposer' || self.role === 'leader')!);
+  const steps = restoreSteps(counterexample.steps, setup, roleByActor);
+  const judge = new Judge(ledger, steps, toCluster(setup.selves).acceptors);
+  const breaches = steps.flatMap((step) => judge.observe(step));
   // This list is empty if a replica has misled the leader, and then the counterexample stands.
   const misaddressed = listMisaddressedProposals(steps, ledger);
   const isHarmless = breaches.length === 0 && hasOnlyExtraRecipients(steps, ledger);
   if (misaddressed.length > 0 && isHarmless) return withoutVerdict(report);
+  const causes = breaches.flatMap(({ cause }) => cause ?? []);
   // A broken duty comes first, because a wrong decision can mislead a correct leader about the acceptors.
-  const causes = [...breaches.flatMap(({ cause }) => cause ?? []), ...misaddressed];
-  const cause = causes.find(({ step }) => roles.some(({ actors }) => actors.includes(step.actor)));
-  return cause
-    ? { ...report, guiltyAnswers: describeCause(cause, steps, setup.selves, setup.labels) }
-    : report;
+  causes.push(...misaddressed);
+  const cause = causes.find(({ step }) => roleByActor.has(step.actor));
+  if (!cause) return report;
+  // The comparison with our roles finds a guilty restart by itself, and does so more exactly.
+  const since = report.guiltyAnswers ? undefined : cause.since;
+  const judged = describeCause({ ...cause, since }, steps, setup.selves, setup.labels);
+  return { ...report, guiltyAnswers: report.guiltyAnswers ? reword(report.guiltyAnswers, judged) : judged };
 }
 
 /** Withdraws a counterexample that is due to the way in which a search counts votes. The walks still judge the leader. */
@@ -150,4 +129,33 @@ function withoutVerdict({ counterexample: _, properties, ...report }: Conformanc
     stopped: { kind: 'extra-recipients' },
     properties: properties.map(({ length: __, ...each }) => ({ ...each, verdict: 'incomplete' })),
   };
+}
+
+function reword(compared: WrongResponses, judged: WrongResponses): WrongResponses {
+  const answers = compared.answers.map((answer) => {
+    const twin = judged.answers.find(({ step }) => step === answer.step);
+    return twin ? { ...twin, vector: answer.vector } : answer;
+  });
+  return { ...compared, answers };
+}
+
+/** A report has neither the replicas' logs nor repeated messages, so the actors take the steps again. */
+function restoreSteps(
+  reported: NonNullable<Report['counterexample']>['steps'],
+  setup: Setup,
+  roleByActor: ReadonlyMap<string, ExternalRole>,
+): Step[] {
+  const system = withPrograms({ ...setup, isWithinBounds: () => true }, [...new Set(roleByActor.values())]);
+  const statesByActor = new Map(system.actors.map(({ name, initial }) => [name, [initial]]));
+  return reported.map(({ actor, role, event: recorded }) => {
+    const event = recorded as RunEvent;
+    const { transition, restart } = system.actors.find(({ name }) => name === actor)!;
+    const states = statesByActor.get(actor) as unknown[];
+    const { state, send } =
+      event.type === 'crash'
+        ? { state: restart?.(states.at(event.lost ? -2 : -1)), send: [] }
+        : transition(states.at(-1), event as never);
+    if (!isSameJson(state, states.at(-1))) states.push(state);
+    return { actor, event, send, log: role === 'replica' ? (state as Replicated) : undefined };
+  });
 }

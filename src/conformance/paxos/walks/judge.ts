@@ -178,38 +178,18 @@ export class Judge {
     const fresh: Tally = { ...proposal, message: proposal, step, voters: [] };
     for (const other of ledger.talliesOf(slot).filter(({ value }) => value !== proposal.value)) {
       const order = compareBallots(other.ballot, proposal.ballot);
-      if (order === 0) return this.describeSecondValue(other, fresh);
+      if (order === 0)
+        return {
+          property: 'proposes-safely',
+          facts: `${showProposal(other)} and ${showProposal(proposal)} are both proposed${inSlot(proposal)}, so both could be chosen`,
+          slot,
+          since: other.step.actor === step.actor ? other.step : undefined,
+          should: `propose no second value${inSlot(proposal)} in ballot ${showBallot(other.ballot)}, not even after a restart`,
+        };
       if (order < 0 && ledger.canBeChosen(other)) return describeConflict(other, fresh);
       if (order > 0 && ledger.canBeChosen(fresh)) return describeConflict(fresh, other);
     }
     return undefined;
-  }
-
-  private describeSecondValue(first: Tally, second: Tally): Fault {
-    const slot = inSlot(second.message);
-    const fault = {
-      property: 'proposes-safely',
-      facts: `${showProposal(first)} and ${showProposal(second)} are both proposed${slot}, so both could be chosen`,
-      slot: slotOf(second.message),
-    } as const;
-    // The owner of a ballot cannot know that another proposer has used it.
-    const { message, step } = first;
-    if (
-      message.type === 'accept' &&
-      message.from !== first.ballot.proposer &&
-      step.actor !== second.step.actor
-    )
-      return {
-        ...fault,
-        step,
-        did: `sends ${showAnyMessage(message)}`,
-        should: 'use only ballots of its own',
-      };
-    return {
-      ...fault,
-      since: step.actor === second.step.actor ? step : undefined,
-      should: `propose no second value${slot} in ballot ${showBallot(first.ballot)}, not even after a restart`,
-    };
   }
 
   private judgeVote(vote: MessageOf<'accepted'>): Fault | undefined {

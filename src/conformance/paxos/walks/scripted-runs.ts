@@ -1,3 +1,4 @@
+/** Short runs that follow the random walks, so that even a quick check catches these common mistakes. */
 import { selectByType } from '../../../../spec/verification/random/run.ts';
 import { LOWEST_MAX_VALUE_BYTES } from '../../programs/protocol.ts';
 import { adviseToDeclare } from '../setup/input-limits.ts';
