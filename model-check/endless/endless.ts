@@ -1,4 +1,4 @@
-import { refuseUnknownFields, wrapWithProperties } from '../gateway/wrap-system.ts';
+import { wrapWithProperties } from '../gateway/wrap-system.ts';
 import { Exploration } from '../graph/exploration.ts';
 import { type GlobalState, Graph, memoize } from '../graph/graph.ts';
 import { assertValue, canonical } from '../json/canonical.ts';
@@ -42,7 +42,6 @@ export function endless<S, M extends Envelope, E>(
   raise: Raise,
   maxStates = 100_000,
 ): EndlessRun<S, M, E> | undefined {
-  refuseUnknownFields(declaredSystem);
   // Pass the goal as a property, so that it goes through the gateway.
   const claim = { facts: goal.facts, holds: (...values: readonly unknown[]) => goal.holds(...values) };
   const wrapped = wrapWithProperties(declaredSystem, [

@@ -6,7 +6,7 @@
  * forever without being unfair (fair.ts), and without satisfying the property.
  */
 
-import { refuseUnknownFields, wrapWithProperties } from '../gateway/wrap-system.ts';
+import { wrapWithProperties } from '../gateway/wrap-system.ts';
 import { Graph } from '../graph/graph.ts';
 import type { StopReason } from '../report/stop-reason.ts';
 import type { Envelope, Liveness, LocalStep, Property, Receive, System } from '../system/system.ts';
@@ -95,7 +95,6 @@ export function eventually<S, M extends Envelope, E>(
     M,
     E
   >;
-  refuseUnknownFields(system);
   const wrapped = wrapWithProperties(system, [property]);
 
   const search = new LivenessSearch(wrapped.system, maxStates).decide(/* propertyIndex */ 0);

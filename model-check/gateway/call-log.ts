@@ -19,7 +19,7 @@ export interface Callee {
   /** Returns whether two unequal responses mean the same to the checker. */
   isAlike?(first: never, second: never): boolean;
   /** Whether the function is called so often that only a sample of its calls is recorded. */
-  readonly isSampled: boolean;
+  readonly isSampled?: boolean;
   /**
    * Whether the only argument is mostly an actor's state. That state is the actor's variables. Many local states
    * have the same variables and differ only in the sent messages, so the response is cached.

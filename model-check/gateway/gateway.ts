@@ -1,3 +1,4 @@
+import { z } from 'zod';
 import { frozenCopy, frozenOrderedCopy, isDeepFrozen } from '../json/canonical.ts';
 import type { System } from '../system/system.ts';
 import { toSystemError } from '../system/system-error.ts';
@@ -6,12 +7,26 @@ import { type Callee, CallLog, isKnownPure } from './call-log.ts';
 import { refuseMisspeltFields } from './declaration.ts';
 import type { ReplayLog } from './replay-log.ts';
 
-/** Returns the wrapped form of one field of a part of the system, such as the `transition` of an actor. */
-export type FieldWrapper<Part, Value> = (gateway: ValidatingGateway, value: Value, part: Part) => unknown;
-/** A wrapper for each field of a part. The type makes the compiler refuse an object that omits a field. */
-export type FieldWrappers<Part> = {
-  readonly [Field in keyof Part]-?: FieldWrapper<Part, NonNullable<Part[Field]>>;
-};
+/** Says where in a system a field is. */
+export interface Place {
+  readonly gateway: ValidatingGateway;
+  readonly system: System;
+  /** The object that has the field, such as an actor. */
+  readonly part: object;
+  /** The name of that part or, if such parts have no name, of the enclosing part. */
+  readonly name: string;
+}
+
+/** Returns the form of a field that the checker uses. */
+type FieldWrapper = (value: never, place: Place) => unknown;
+
+const wrappersBySchema = new WeakMap<z.core.$ZodType, FieldWrapper>();
+
+/** Says how to wrap the values of a schema. Any other value stays as it is, apart from the parts in it. */
+export function withWrapper<Schema extends z.ZodType>(schema: Schema, wrap: FieldWrapper): Schema {
+  wrappersBySchema.set(schema, wrap);
+  return schema;
+}
 
 /** The gateway of each wrapped system. */
 const gateways = new WeakMap<object, ValidatingGateway>();
@@ -42,7 +57,7 @@ export function bindForInterning<Part extends object, Field extends keyof Part>(
  *   they can be repeated to test for purity;
  * - adds the response to the digest that checkpoints store, if the search has checkpoints (`ReplayLog`).
  *
- * wrap-system.ts defines how each field of each part of a system is wrapped.
+ * system-schema.ts defines how each field of each part of a system is wrapped.
  */
 export class ValidatingGateway {
   readonly callLog: CallLog;
@@ -72,17 +87,25 @@ export class ValidatingGateway {
   }
 
   /** Returns a plain object with the wrapped fields of a part. The part may be an instance of a class. */
-  wrapPart<Part extends object>(part: Part, fields: FieldWrappers<Part>): Part {
-    refuseMisspeltFields(part, Object.keys(fields));
+  wrapPart(part: object, { shape }: z.ZodObject, outer: Pick<Place, 'system' | 'name'>): object {
+    refuseMisspeltFields(part, Object.keys(shape));
+    const name: string = 'name' in shape ? Reflect.get(part, 'name') : outer.name;
+    const place: Place = { gateway: this, system: outer.system, part, name };
     const wrapped: Record<string, unknown> = {};
-    for (const [field, wrapField] of Object.entries(fields) as [
-      keyof Part & string,
-      FieldWrapper<Part, unknown>,
-    ][]) {
-      const value: unknown = part[field];
-      if (value !== undefined) wrapped[field] = wrapField(this, value, part);
+    for (const [field, schema] of Object.entries(shape)) {
+      const value: unknown = Reflect.get(part, field);
+      if (value !== undefined) wrapped[field] = this.wrapValue(value, schema, place);
     }
-    return wrapped as Part;
+    return wrapped;
+  }
+
+  private wrapValue(value: unknown, schema: z.core.$ZodType, place: Place): unknown {
+    const wrap = wrappersBySchema.get(schema);
+    if (wrap) return wrap(value as never, place);
+    if (schema instanceof z.ZodOptional) return this.wrapValue(value, schema.unwrap(), place);
+    if (schema instanceof z.ZodObject) return this.wrapPart(value as object, schema, place);
+    if (!(schema instanceof z.ZodArray)) return value;
+    return (value as unknown[]).map((element) => this.wrapValue(element, schema.element, place));
   }
 
   /** Wraps a value only once, so that a fact which two properties share remains one fact. */

@@ -6,7 +6,7 @@
  * of values to try for it.
  */
 
-import { refuseUnknownFields, wrapWithProperties } from '../gateway/wrap-system.ts';
+import { wrapWithProperties } from '../gateway/wrap-system.ts';
 import { type Conjunct, createConjuncts } from '../graph/conjuncts.ts';
 import { type GlobalState, Graph } from '../graph/graph.ts';
 import { getOwn } from '../json/get-own.ts';
@@ -70,7 +70,6 @@ export function inductive<S, M extends Envelope, E>(
   locals: Readonly<Record<string, readonly Local<S, M>[]>>,
   invariant: readonly Property<S, M, E>[],
 ): Induction<S, M, E> {
-  refuseUnknownFields(declaredSystem);
   const aboutSeveralActors = [...invariant, ...declaredSystem.properties].find(
     ({ globalStep }) => globalStep,
   );

@@ -1,4 +1,4 @@
-import { refuseUnknownFields, wrapWithProperties } from '../gateway/wrap-system.ts';
+import { wrapWithProperties } from '../gateway/wrap-system.ts';
 import { Exploration } from '../graph/exploration.ts';
 import { type GlobalState, Graph, memoize } from '../graph/graph.ts';
 import type { Envelope, Fact, Local, LocalStep, System } from '../system/system.ts';
@@ -40,8 +40,6 @@ export function refines<S, M extends Envelope, E, S2, M2 extends Envelope, E2>(
   mapping: readonly Fact<S, M>[],
   maxStates = 1_000_000,
 ): Refinement<S, M, E> {
-  refuseUnknownFields(system);
-  refuseUnknownFields(abstractSystem);
   const wrappedAbstract = wrapWithProperties(abstractSystem, /* properties */ []);
   assertOneFactPerActor(abstractSystem.name, mapping, wrappedAbstract.system.actors);
   // Pass the mapping as a property that always holds, so that it goes through the gateway.

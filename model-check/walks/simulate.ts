@@ -13,7 +13,6 @@ import {
 import { refuseFalseLabels } from '../gateway/labels.ts';
 import { refuseUnknownOptions, WALK_OPTIONS } from '../gateway/options.ts';
 import { selectProperties } from '../gateway/select-properties.ts';
-import { refuseUnknownFields } from '../gateway/wrap-system.ts';
 import type { Counterexample } from '../report/report.ts';
 import { createAdaptiveBatchSize, createThrottledYield } from '../search/pacing.ts';
 import { describePath } from '../search/path.ts';
@@ -54,7 +53,6 @@ export async function simulate<S, M extends Envelope, E>(
   system: System<S, M, E>,
   options: SimulationOptions = {},
 ): Promise<SimulationReport> {
-  refuseUnknownFields(system);
   refuseFalseLabels('simulate', system, Object(options));
   return await simulateWithHooks(system, options, {});
 }

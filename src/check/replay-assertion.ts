@@ -1,6 +1,6 @@
 /** Implements `assertFixed`, which src/index.ts loads on its first call. */
 import { fileURLToPath } from 'node:url';
-import { refuseUnknownFields, toPlainSystem } from '../../model-check/internal.ts';
+import { toPlainSystem } from '../../model-check/internal.ts';
 import { replayPrograms } from '../conformance/frame.ts';
 import {
   type CallOptions,
@@ -59,7 +59,6 @@ async function replaySystem(
   locate: PlaceFormatter,
   callerStack: string | undefined,
 ): Promise<Replay> {
-  refuseUnknownFields(declared);
   const system = toPlainSystem(declared);
   if (system.name !== saved.system)
     throw new InputError(`assertFixed: expected the system ${saved.system}, which the report is about`);

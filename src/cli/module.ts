@@ -9,7 +9,6 @@ import { z } from 'zod';
 import {
   type Design,
   findOrigin,
-  refuseUnknownFields,
   type SystemError,
   SystemSchema,
   toPlainSystem,
@@ -139,7 +138,6 @@ function validateSystem(system: unknown, path: string): AnySystem {
     throw new InputError(`${zodToInputError(parsed.error, system, placeInFile(path)).message}${hint}`);
   }
 
-  refuseUnknownFields(system as AnySystem);
   const plain = toPlainSystem(system as AnySystem);
   const hasPrograms = filterProgramActors(plain.actors).length > 0;
   if (plain.crashes?.budget && !hasPrograms && !plain.actors.some(({ restart }) => restart))

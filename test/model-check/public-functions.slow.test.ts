@@ -234,9 +234,9 @@ describe.each(Object.keys(cases))('%s', (name) => {
     vi.spyOn(ValidatingGateway.prototype, 'wrapPart').mockImplementation(function (
       this: ValidatingGateway,
       own,
-      fields,
+      ...rest
     ) {
-      return wrapPart.call(this, { ...own }, fields);
+      return wrapPart.call(this, { ...own }, ...rest);
     });
     expect(await isNoticed(name)).toBe(true);
   });
