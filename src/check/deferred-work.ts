@@ -1,6 +1,7 @@
 /** Lets the work that handlers leave for later happen now, without replacing a global of the user's process. */
 import { AsyncLocalStorage, createHook } from 'node:async_hooks';
 import { MessageChannel } from 'node:worker_threads';
+import type { AnySystem } from '../systems/registry.ts';
 
 /** Each turn of the event loop follows one more link in a chain of timers. */
 const EVENT_LOOP_TURNS = 32;
@@ -11,8 +12,15 @@ interface Timer extends NodeJS.Timeout {
   readonly _timerArgs?: unknown[];
 }
 
+/** Returns a copy of a plain system whose review sees what timers do. The checker itself knows no timers. */
+export function withTimersInReview(system: AnySystem): AnySystem {
+  const { reviewExploration: review } = system;
+  if (!review) return system;
+  return { ...system, reviewExploration: (explored) => review({ ...explored, runWithTimers }) };
+}
+
 /** Runs a task, and waits for its callbacks. The task's own timers fire early, and all other timers are left alone. */
-export async function runWithDeferredWork(task: () => void): Promise<void> {
+async function runWithTimers(task: () => void): Promise<void> {
   const insideTask = new AsyncLocalStorage<true>();
   const timers: Timer[] = [];
   let hasDeferred = false;

@@ -7,7 +7,8 @@ import { forEachAlternative } from '../parts/choices.ts';
 import { isDown } from '../parts/crashes.ts';
 import { preview } from '../parts/misuse.ts';
 import type { Any } from '../parts/types.ts';
-import { attempt, type Subject } from './samples.ts';
+import { attempt } from './calls.ts';
+import type { Subject } from './samples.ts';
 import { mayWriteInBranch, passesStateOn } from './source-text.ts';
 import { watchWrites } from './trials.ts';
 

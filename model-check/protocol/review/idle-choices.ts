@@ -1,11 +1,11 @@
 /** Warns of the alternatives of `choose` that are no step, where a designer is likely to take them for one. */
 
 import { canonical, deepFreeze } from '../../json/canonical.ts';
-import { copyJson } from '../../json/draft.ts';
 import { isSameJson } from '../../json/equality.ts';
 import type { Warning } from '../../system/warning.ts';
 import { type Choice, forEachAlternative, runAlternative, runWithIndexes } from '../parts/choices.ts';
-import type { Subject, Trial } from './samples.ts';
+import { type Call, prepareCall, type Trial } from './calls.ts';
+import type { Subject } from './samples.ts';
 
 /**
  * An alternative that changes nothing and sends nothing is not a step, as in TLA+, so a fair step must sooner or later
@@ -44,14 +44,14 @@ export function findDiscardedEffects({ handlerTrials }: Subject): Warning[] {
 
 /** Returns whether a handler has an effect, and its first call of `choose` then has no option. */
 function discardsEffect(trial: Trial): boolean {
-  const { run, hasEffect } = prepareRun(trial);
+  const call = prepareCall(trial);
   let hadOption = false;
   const noteCall = () => {
     hadOption = true;
   };
   try {
-    const { result } = runWithIndexes(run, [], noteCall, /* needsChoice */ false);
-    return result === undefined && !hadOption && hasEffect();
+    const { result } = runWithIndexes(() => runHandler(trial, call), [], noteCall, /* needsChoice */ false);
+    return result === undefined && !hadOption && hasEffect(trial, call);
   } catch {
     // The sampled states need not occur together, so the handler may throw on them.
     return false;
@@ -70,11 +70,6 @@ function tryChoices(trial: Trial): { effective: string[][]; idle: string[][]; ha
     if (typeof value === 'object' && value !== null && stateText.includes(canonical(value))) return {};
     return Array.isArray(value) ? value.map(hideStateParts) : value;
   };
-  const runOnce = () => {
-    const { run, hasEffect } = prepareRun(trial);
-    run();
-    return hasEffect();
-  };
   const noteAlternative = (effect: boolean | undefined, choice: Choice, indexes: readonly number[]) => {
     if (effect === undefined) return;
     options.hasIdleWrite ||= !effect && writes(trial, choice);
@@ -85,30 +80,28 @@ function tryChoices(trial: Trial): { effective: string[][]; idle: string[][]; ha
       ]);
   };
   try {
-    forEachAlternative(runOnce, noteAlternative, /* needsChoice */ true);
+    forEachAlternative(() => runHandler(trial, prepareCall(trial)), noteAlternative, /* needsChoice */ true);
   } catch {
     // The alternatives before the exception still count.
   }
   return options;
 }
 
-/** Prepares one run of a handler on copies of the states. `hasEffect` says whether it has changed them or has sent. */
-function prepareRun({ states, input, run }: Trial) {
-  const copies = copyJson([...states]);
-  const sent: unknown[] = [];
-  return {
-    run: () => {
-      run(copies, copyJson(input), (to) => void sent.push(to));
-      return sent;
-    },
-    hasEffect: () => sent.length > 0 || !isSameJson(copies, states),
-  };
+const hasEffect = (trial: Trial, { states, sent }: Call) =>
+  sent.length > 0 || !isSameJson(states, trial.states);
+
+/** Runs a handler, and returns whether it has changed a state or has sent. */
+function runHandler(trial: Trial, call: Call): boolean {
+  trial.run(call);
+  return hasEffect(trial, call);
 }
 
 /** Returns whether an alternative that runs on copies of the states throws on frozen ones. */
-function writes({ states, input, run }: Trial, choice: Choice): boolean {
+function writes(trial: Trial, choice: Choice): boolean {
+  const call = prepareCall(trial);
+  deepFreeze(call.states);
   try {
-    runAlternative(choice, () => run(deepFreeze(copyJson([...states])), copyJson(input), () => {}));
+    runAlternative(choice, () => trial.run(call));
     return false;
   } catch {
     return true;

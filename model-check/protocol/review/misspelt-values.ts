@@ -2,8 +2,9 @@
 import { isCollection } from '../../json/collections.ts';
 import type { Warning } from '../../system/warning.ts';
 import { SOURCE } from '../parts/claims.ts';
+import { attempt } from './calls.ts';
 import { isMisspelling } from './field-use.ts';
-import { attempt, type Subject } from './samples.ts';
+import type { Subject } from './samples.ts';
 import { listHandlerTexts } from './source-text.ts';
 
 /** The first group is set if the other operand is the result of a call, which may be a string that no state has. */

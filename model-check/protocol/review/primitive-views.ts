@@ -3,35 +3,30 @@
  * reads as undefined. The claims are run again with a proxy in place of each such value.
  */
 
-import { copyJson } from '../../json/draft.ts';
 import type { Warning } from '../../system/warning.ts';
 import type { Any, View } from '../parts/types.ts';
+import { attempt, repeat } from './calls.ts';
 import { BUILT_IN_NAMES } from './field-use.ts';
-import { attempt, type Subject } from './samples.ts';
+import type { Subject } from './samples.ts';
 
 const isPrimitive = (value: unknown) => ['string', 'number', 'boolean'].includes(typeof value);
 
 export function findFieldsOfPrimitives({ claimTrials, explored }: Subject): Warning[] {
   const textsByView = new Map<View, Set<string>>();
-  for (const { place, states, run } of claimTrials) {
+  for (const trial of claimTrials) {
     const watchView = (value: unknown, view: View) =>
       isPrimitive(value)
         ? watchPrimitive(value, (field) => {
-            const text = `${place} reads "${field}" of a view that is a ${typeof value}, which has no fields; the function gets what the view selects`;
+            const text = `${trial.place} reads "${field}" of a view that is a ${typeof value}, which has no fields; the function gets what the view selects`;
             textsByView.set(view, (textsByView.get(view) ?? new Set()).add(text));
           })
         : value;
-    attempt(() => run(copyJson([...states]), undefined, () => {}, { view: watchView }));
+    repeat(trial, (call) => Object.assign(call, { view: watchView }));
   }
 
   // A view may be a primitive in some states and an object in others, as in `'free'` and `{ owner }`.
-  const isObjectIn = ({ pick }: View, state: unknown) => {
-    let value: unknown;
-    attempt(() => {
-      value = pick?.(state);
-    });
-    return typeof value === 'object' && value !== null;
-  };
+  const isObjectIn = ({ pick }: View, state: unknown) =>
+    attempt(() => pick?.(state)).some((value) => typeof value === 'object' && value !== null);
   return [...textsByView]
     .filter(([view]) => !explored.statesOf(view.name).some((state) => isObjectIn(view, state)))
     .flatMap(([, texts]) => [...texts].map((text): Warning => ({ name: 'unknown-field', text })));

@@ -2,17 +2,16 @@
 
 import { upTo } from '../../containers/int-array.ts';
 import { noteSystemCall } from '../../gateway/call-count.ts';
-import { copyJson } from '../../json/draft.ts';
 import { getOwn } from '../../json/get-own.ts';
 import { actionEventOf, isFault } from '../../report/describe-step.ts';
-import type { Explored, LocalStep } from '../../system/system.ts';
-import { tryAlternatives } from '../parts/choices.ts';
+import type { Explored } from '../../system/system.ts';
 import { type ClaimSource, type Reader, SOURCE } from '../parts/claims.ts';
 import { createEvent, type HandlerEvent, handlerNameOf } from '../parts/events.ts';
 import { dispatch, listHandlerNames } from '../parts/handler-runner.ts';
 import { readOperations } from '../parts/linearizable.ts';
 import type { ProtocolParts } from '../parts/parts.ts';
-import type { Any, AnyMessage, Send, View } from '../parts/types.ts';
+import type { Any, AnyMessage, View } from '../parts/types.ts';
+import { type Call, repeat, type Trial } from './calls.ts';
 import { findFirstOrLoop } from './loops.ts';
 
 export interface Search extends Explored<Any, AnyMessage, Any> {
@@ -31,29 +30,6 @@ const SAMPLED_STEPS = 100;
 const HANDLER_CALLS = 384;
 const MIN_CALLS_PER_HANDLER = 16;
 const CALLS_PER_CLAIM = 64;
-const MAX_SAMPLED_ALTERNATIVES = 8;
-
-/** Replaces the arguments of a claim's function after its views have selected them. */
-interface ArgumentReplacer {
-  view?(value: unknown, view: View): unknown;
-  /** Replaces one of the two lists that the function of `everyStep` takes. */
-  list?(values: readonly unknown[]): unknown;
-}
-
-/** One call of a user's function. `run` takes copies of `states` and of `input`. */
-export interface Trial {
-  readonly place: string;
-  /** The names of the actors whose states the function takes. */
-  readonly of: readonly string[];
-  readonly states: readonly unknown[];
-  /** The received message, or the gathered messages. */
-  readonly input?: AnyMessage | readonly AnyMessage[] | undefined;
-  /** The function of a claim that the trial calls. */
-  readonly reader?: Reader;
-  /** The step that fairness is asked about. Only an actor's own steps and actions have one. */
-  readonly step?: LocalStep<Any, Any, Any>;
-  run(states: Any[], input: Any, send: Send<Any>, replace?: ArgumentReplacer): unknown;
-}
 
 /** What a diagnosis examines: a protocol, its search, and the sampled calls of its handlers and of its claims. */
 export interface Subject extends ProtocolParts {
@@ -76,7 +52,7 @@ function withoutLoops(trials: readonly Trial[]): Trial[] {
   const tryOne = (index: number): boolean => {
     const trial = trials[index]!;
     if (loopingPlaces.has(trial.place)) return false;
-    attempt(() => trial.run(copyJson([...trial.states]), copyJson(trial.input), () => {}));
+    repeat(trial);
     returning.add(trial);
     return false;
   };
@@ -90,16 +66,13 @@ function withoutLoops(trials: readonly Trial[]): Trial[] {
 /** A trial bypasses the gateway. A handler's runs are counted where `choose` is set up for them. */
 const withCountedCalls = (trial: Trial): Trial => ({
   ...trial,
-  run(...args) {
+  run(call) {
     noteSystemCall();
-    return trial.run(...args);
+    return trial.run(call);
   },
 });
 
 export const placeOfAccepts = (actor: string): string => `"accepts" of ${actor}`;
-
-/** Runs the first alternatives of a function. Returns false if the function throws. */
-export const attempt = (run: () => void): boolean => tryAlternatives(run, MAX_SAMPLED_ALTERNATIVES);
 
 /** The multiples of these numbers spread evenly between 0 and 1, and independently of each other. */
 const STRIDES = [2, 3, 5, 7, 11, 13, 17, 19].map(Math.sqrt);
@@ -132,12 +105,12 @@ function listHandlerTrials({ actors, actions }: ProtocolParts, explored: Search)
   const handlerCount = actions.length + actors.flatMap(({ rules = [] }) => rules).length;
   const count = Math.max(MIN_CALLS_PER_HANDLER, Math.floor(HANDLER_CALLS / (handlerCount || 1)));
   const trials: Trial[] = [];
-  const addSamples = (trial: Omit<Trial, 'states'>, inputs: readonly Trial['input'][] = [undefined]) => {
-    for (const [input, ...states] of sampleCombinations(
+  const addSamples = (trial: Omit<Trial, 'states'>, inputs: readonly (readonly AnyMessage[])[] = [[]]) => {
+    for (const [messages, ...states] of sampleCombinations(
       [inputs, ...listStatesToTry(explored, trial.of)],
       count,
     ))
-      trials.push({ ...trial, input, states });
+      trials.push({ ...trial, messages, states });
     for (const states of sampleWitnesses(explored, trial.place, trial.of, count))
       trials.push({ ...trial, states });
   };
@@ -149,11 +122,16 @@ function listHandlerTrials({ actors, actions }: ProtocolParts, explored: Search)
     const toTrial = (event: HandlerEvent): Omit<Trial, 'states'> => ({
       place: `the handler "${handlerNameOf(event)}" of ${name}`,
       of,
-      run: ([self], input, send) => void dispatch(behaviour, self, event, input, send),
+      run: ({ states: [self], messages, send }) =>
+        void dispatch(behaviour, self, event, event.message ? messages[0] : messages, send),
     });
     for (const { actor, event, before } of steps)
       if (actor === name)
-        trials.push({ ...toTrial(event), states: [before.state], input: event.message ?? event.messages });
+        trials.push({
+          ...toTrial(event),
+          states: [before.state],
+          messages: event.message ? [event.message] : (event.messages ?? []),
+        });
 
     // A handler with a mistake may never have an effect, and is then not among the sampled steps.
     const { receive = {}, gather = {}, accepts, crash } = behaviour;
@@ -164,18 +142,23 @@ function listHandlerTrials({ actors, actions }: ProtocolParts, explored: Search)
     }
     for (const type of new Set(received.map((message) => message.type))) {
       const messages = received.filter((message) => message.type === type);
+      const singles = messages.map((message) => [message]);
       if (Object.hasOwn(receive, type))
-        addSamples(toTrial({ type: 'receive', message: messages[0]! }), messages);
+        addSamples(toTrial({ type: 'receive', message: messages[0]! }), singles);
       const gatherer = getOwn(gather, type);
       if (gatherer)
-        addSamples(toTrial({ ...createEvent(type), messages }), listBatches(messages, gatherer.from));
+        addSamples(toTrial({ ...createEvent(type), messages }), [
+          ...singles,
+          ...listBatches(messages, gatherer.from),
+        ]);
       if (accepts)
         addSamples(
-          { place: placeOfAccepts(name), of, run: ([self], input) => accepts(self, input) },
-          messages,
+          { place: placeOfAccepts(name), of, run: (call) => accepts(call.states[0], call.messages[0]) },
+          singles,
         );
     }
-    if (crash) addSamples({ place: `the handler "crash" of ${name}`, of, run: ([self]) => void crash(self) });
+    if (crash)
+      addSamples({ place: `the handler "crash" of ${name}`, of, run: ({ states }) => void crash(states[0]) });
   }
   for (const { name, of, run } of actions)
     if (run)
@@ -183,25 +166,24 @@ function listHandlerTrials({ actors, actions }: ProtocolParts, explored: Search)
         place: `the action "${name}"`,
         of,
         step: { actor: of[0], rule: name, event: { type: 'action', name, actors: of } } as Any,
-        run: (states, _input, send) => void run(states, send),
+        run: ({ states, send }) => void run(states, send),
       });
   return trials;
 }
 
 /**
- * Lists inputs for a gather handler: each message on its own, and for each group the first message of every sender,
- * then the second message of every sender, and so on.
+ * Lists inputs for a gather handler: for each group the first message of every sender, then the second message of
+ * every sender, and so on.
  */
 function listBatches(
   messages: readonly AnyMessage[],
   groups: readonly (readonly string[])[],
 ): AnyMessage[][] {
-  const batches = groups.flatMap((group) => {
+  return groups.flatMap((group) => {
     const bySender = group.map((sender) => messages.filter(({ from }) => from === sender));
     const count = Math.max(...bySender.map(({ length }) => length));
     return upTo(count).map((index) => bySender.flatMap((sent) => sent[index] ?? []));
   });
-  return [...messages.map((message) => [message]), ...batches];
 }
 
 /** Lists calls of each function of a property, a coverage goal or a constraint. */
@@ -216,15 +198,15 @@ function listClaimTrials({ claims }: ProtocolParts, explored: Search): Trial[] {
   );
 }
 
-const pickViews = (views: readonly View[], states: readonly Any[], replace: ArgumentReplacer = {}) =>
+const pickViews = (views: readonly View[], states: readonly Any[], call: Call) =>
   views.map((view, position) => {
     const value = view.pick ? view.pick(states[position]) : states[position];
-    return replace.view ? replace.view(value, view) : value;
+    return call.view ? call.view(value, view) : value;
   });
 
 function listStateTrials(place: string, { views, read }: Reader, explored: Search): Trial[] {
   const of = views.map(({ name }) => name);
-  const run: Trial['run'] = (states, _input, _send, replace) => read(...pickViews(views, states, replace));
+  const run = (call: Call) => read(...pickViews(views, call.states, call));
   return [
     ...sampleStates(explored, of, CALLS_PER_CLAIM),
     ...sampleWitnesses(explored, place, of, CALLS_PER_CLAIM).filter(({ length }) => length === of.length),
@@ -234,11 +216,11 @@ function listStateTrials(place: string, { views, read }: Reader, explored: Searc
 /** The states of each trial are those before a step of one actor, followed by those after it. */
 function listStepTrials(place: string, { views, read }: Reader, explored: Search): Trial[] {
   const names = views.map(({ name }) => name);
-  const run: Trial['run'] = (states, _input, _send, replace) =>
+  const run = (call: Call) =>
     read(
-      ...[states, states.slice(names.length)]
-        .map((side) => pickViews(views, side, replace))
-        .map((values) => replace?.list?.(values) ?? values),
+      ...[call.states, call.states.slice(names.length)]
+        .map((side) => pickViews(views, side, call))
+        .map((values) => call.list?.(values) ?? values),
     );
   const samples = sampleStates(explored, names, CALLS_PER_CLAIM);
   const of = [...names, ...names];
@@ -269,7 +251,7 @@ function listModelTrials(
     place: `the model of "${property}"`,
     of: ['model', ...names],
     states: [model.state, ...sample],
-    run: ([self, ...states]) =>
+    run: ({ states: [self, ...states] }) =>
       clients
         .flatMap((client, position) => readOperations(client, states[position]))
         .map(({ input }) => model.apply(self, input) ?? null),

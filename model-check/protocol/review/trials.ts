@@ -2,45 +2,42 @@
  * Refuses two mistakes that the search itself cannot see: work that a handler leaves for later, and a comparison of
  * `message.to` with a name. After the search, the handlers are tried again on a sample of the explored states.
  */
-import { canonical } from '../../json/canonical.ts';
 import { type Collection, isCollection, overrideMutators } from '../../json/collections.ts';
-import { copyJson } from '../../json/draft.ts';
+import { isSameJson } from '../../json/equality.ts';
 import { SystemError } from '../../system/system-error.ts';
-import type { Any, AnyMessage } from '../parts/types.ts';
-import { attempt, type Subject, type Trial } from './samples.ts';
-import { getTrialRunner, type TrialRunner } from './trial-runner.ts';
+import type { Any } from '../parts/types.ts';
+import { type Call, hashOutcome, repeat, type Trial } from './calls.ts';
+import type { Subject } from './samples.ts';
 
 /** The length of the longest chain of promises whose end is awaited. */
 const MAX_PROMISE_TURNS = 32;
 
 /** @throws SystemError for the first mistake */
-export async function tryHandlers({ handlerTrials: trials, explored }: Subject): Promise<void> {
-  await refuseDeferredWork(trials, getTrialRunner(explored));
-  for (const trial of trials) refuseComparedRecipients(trial);
+export async function tryHandlers(subject: Subject): Promise<void> {
+  await refuseDeferredWork(subject);
+  for (const trial of subject.handlerTrials) refuseComparedRecipients(trial);
 }
 
 /**
- * Runs the handlers and then waits for their promises and for `runner`. What happens meanwhile must neither change a
+ * Runs the handlers and then waits for the work that they have deferred. What happens meanwhile must neither change a
  * state nor send. In a fresh realm, timers fire as soon as a promise would.
  */
-async function refuseDeferredWork(trials: readonly Trial[], runner: TrialRunner): Promise<void> {
+async function refuseDeferredWork({ handlerTrials, explored }: Subject): Promise<void> {
   let mistake: string | undefined;
-  const tryHandler = ({ place, states, input, run }: Trial) =>
-    attempt(() => {
-      let hasReturned = false;
-      const noteEffect = (effect: string) => {
-        if (hasReturned) mistake ??= `${place} ${effect} after it has returned`;
-      };
-      const watched = states.map((state) =>
-        watchWrites(copyJson(state), () => noteEffect('changes a state')),
-      );
-      try {
-        run(watched, copyJson(input), () => noteEffect('calls send'));
-      } finally {
-        hasReturned = true;
-      }
-    });
-  await runner(() => trials.forEach(tryHandler));
+  let running: Call | undefined;
+  const watchEffects = (place: string, call: Call) => {
+    const noteEffect = (effect: string) => {
+      if (running !== call) mistake ??= `${place} ${effect} after it has returned`;
+    };
+    running = call;
+    call.states = call.states.map((state) => watchWrites(state, () => noteEffect('changes a state')));
+    call.send = () => noteEffect('calls send');
+  };
+  const runTrials = () => {
+    for (const trial of handlerTrials) repeat(trial, (call) => watchEffects(trial.place, call));
+    running = undefined;
+  };
+  await (explored.runWithTimers ? explored.runWithTimers(runTrials) : runTrials());
   for (let turn = 0; turn < MAX_PROMISE_TURNS; turn++) await undefined;
   if (mistake !== undefined)
     throw new SystemError(
@@ -80,31 +77,26 @@ function watchCollection(collection: Collection, onWrite: () => void): Collectio
  * Refuses a function that takes `to` for a name. Such a function never looks into the list, treats the list like
  * the name of a stranger, and acts differently if `to` is the actor's own name.
  */
-function refuseComparedRecipients({ place, of: [actor], states, input, run }: Trial): void {
-  if (!input) return;
+function refuseComparedRecipients(trial: Trial): void {
+  if (!trial.messages?.length) return;
+  const [actor] = trial.of;
   let isRead = false;
   let isInspected = false;
-  const describeOutcomes = (replace: (to: readonly string[]) => unknown) => {
-    const replaceIn = (message: AnyMessage) =>
-      Object.defineProperty(copyJson(message), 'to', {
-        get: () => {
+  const hashWith = (replace: (to: readonly string[]) => unknown) => {
+    const replaceRecipients = ({ messages }: Call) => {
+      for (const message of messages) {
+        const { to } = message;
+        const get = () => {
           isRead = true;
-          return replace(message.to);
-        },
-      });
-    const outcomes: string[] = [];
-    attempt(() => {
-      const copies = copyJson([...states]);
-      const sent: unknown[] = [];
-      const messages = Array.isArray(input) ? input.map(replaceIn) : replaceIn(input as AnyMessage);
-      // The network replaces the `to` of a forwarded message.
-      const result = run(copies, messages, (to, message) => sent.push([to, { ...message, to: null }]));
-      if (isRead) outcomes.push(canonical([copies, sent, result ?? null]));
-    });
-    return outcomes.join();
+          return replace(to);
+        };
+        Object.defineProperty(message, 'to', { get });
+      }
+    };
+    return repeat(trial, replaceRecipients, (call, result) => isRead && hashOutcome(call, result));
   };
 
-  const withList = describeOutcomes(
+  const withList = hashWith(
     (to) =>
       new Proxy([...to], {
         get: (target, field) => {
@@ -114,8 +106,10 @@ function refuseComparedRecipients({ place, of: [actor], states, input, run }: Tr
       }),
   );
   if (!isRead || isInspected) return;
-  if (withList === describeOutcomes(() => `not ${actor}`) && withList !== describeOutcomes(() => actor))
+  const withStranger = hashWith(() => `not ${actor}`);
+  const withOwnName = hashWith(() => actor);
+  if (isSameJson(withList, withStranger) && !isSameJson(withList, withOwnName))
     throw new SystemError(
-      `${place} compares the "to" of a message with a name, but "to" is the list of all recipients; use to.includes(name)`,
+      `${trial.place} compares the "to" of a message with a name, but "to" is the list of all recipients; use to.includes(name)`,
     );
 }

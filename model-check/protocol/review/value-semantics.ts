@@ -5,29 +5,22 @@
  */
 import { addField, deepFreeze } from '../../json/canonical.ts';
 import { isCollection } from '../../json/collections.ts';
-import { copyJson } from '../../json/draft.ts';
-import { hashOfJson, isSameJson } from '../../json/equality.ts';
+import { isSameJson } from '../../json/equality.ts';
 import type { Warning } from '../../system/warning.ts';
 import { Interner } from '../../tables/interner.ts';
-import type { Any, AnyMessage } from '../parts/types.ts';
-import { attempt, type Subject, type Trial } from './samples.ts';
+import type { Any } from '../parts/types.ts';
+import { type Call, hashOutcome, hashOutcomes, prepareCall, repeat, type Trial } from './calls.ts';
+import type { Subject } from './samples.ts';
 
 const SAMPLED_INITIAL_STATES = 64;
-
-/** The writable arguments of one call. */
-interface Arguments {
-  readonly states: Any[];
-  /** The received message, the gathered messages, or no message. */
-  readonly messages: AnyMessage[];
-}
 
 /** The names of the fields that are undefined somewhere, keyed by the path of their object. */
 type UndefinedFields = Map<string, Set<string>>;
 
-/** A trial, with the hash of its results on plain copies (see `hashResults`). */
+/** A trial, with its outcomes on plain copies. */
 interface PlainTrial {
   readonly trial: Trial;
-  readonly plainResults: number | null;
+  readonly plain: readonly unknown[];
 }
 
 export function findObjectAssumptions({ actors, handlerTrials, claimTrials }: Subject): Warning[] {
@@ -40,10 +33,14 @@ export function findObjectAssumptions({ actors, handlerTrials, claimTrials }: Su
   for (const { name, initials = [] } of actors)
     for (const initial of initials.slice(0, SAMPLED_INITIAL_STATES)) forEachObject(initial, name, collect);
   const handlers = handlerTrials.map((trial) => {
-    const inspect = (after: Arguments) => forEachArgumentObject(trial, after, collect);
-    return { trial, plainResults: hashResults(trial, { inspect }) };
+    const plain = repeat(trial, undefined, (call, result) => {
+      const messages = call.sent.map(({ message }) => message);
+      forEachArgumentObject(trial, { ...call, messages }, collect);
+      return hashOutcome(call, result);
+    });
+    return { trial, plain };
   });
-  const claims = claimTrials.map((trial) => ({ trial, plainResults: hashResults(trial) }));
+  const claims = claimTrials.map((trial) => ({ trial, plain: hashOutcomes(trial) }));
   const constants = new Map(actors.map(({ name, initial }) => [name, listConstants(initial)]));
   return [
     ...[...handlers, ...claims].flatMap((tried) => findUseOfUndefined(tried, undefinedFields)),
@@ -54,13 +51,13 @@ export function findObjectAssumptions({ actors, handlerTrials, claimTrials }: Su
   ];
 }
 
-function findUseOfUndefined(
-  { trial, plainResults }: PlainTrial,
-  undefinedFields: UndefinedFields,
-): Warning[] {
+function findUseOfUndefined({ trial, plain }: PlainTrial, undefinedFields: UndefinedFields): Warning[] {
   if (undefinedFields.size === 0) return [];
   const dependsOn = (fields: UndefinedFields) =>
-    plainResults !== hashResults(trial, { vary: (args) => restoreUndefined(trial, args, fields) });
+    !isSameJson(
+      plain,
+      hashOutcomes(trial, (call) => restoreUndefined(trial, call, fields)),
+    );
   if (!dependsOn(undefinedFields)) return [];
   // Name the objects that make a difference on their own, or else all of them.
   const causes = [...undefinedFields].filter((entry) => dependsOn(new Map([entry])));
@@ -75,19 +72,16 @@ function findUseOfUndefined(
   ];
 }
 
-function restoreUndefined(trial: Trial, args: Arguments, undefinedFields: UndefinedFields): void {
-  forEachArgumentObject(trial, args, (object, path) => {
+function restoreUndefined(trial: Trial, call: Call, undefinedFields: UndefinedFields): void {
+  forEachArgumentObject(trial, call, (object, path) => {
     for (const field of undefinedFields.get(path) ?? [])
       if (!Object.hasOwn(object, field)) addField(object, field, undefined);
   });
 }
 
-function findUseOfIdentity({ trial, plainResults }: PlainTrial, sharesSiblings: boolean): Warning[] {
-  const shared = copyArguments(trial);
-  if (!shareEqualObjects(shared, sharesSiblings)) return [];
-  const sharedResults = hashResults(trial, { vary: (args) => takeFrozenParts(args, shared) });
-  // A write to a shared object throws. That call says nothing, since the write would show in all places at once.
-  return sharedResults === null || sharedResults === plainResults ? [] : [warnOfIdentity(trial)];
+function findUseOfIdentity({ trial, plain }: PlainTrial, sharesSiblings: boolean): Warning[] {
+  const share = (call: Call) => shareEqualObjects(call, sharesSiblings);
+  return share(prepareCall(trial)) ? warnOfIdentity(trial, plain, hashOutcomes(trial, share)) : [];
 }
 
 /**
@@ -113,11 +107,9 @@ function findUseOfConstants(trial: Trial, constants: ReadonlyMap<string, readonl
     }
   };
   const hashWith = (replace: (constant: object) => object) =>
-    hashResults(trial, {
-      vary: ({ states }) => {
-        undoWrites();
-        for (const { path, key, value } of present) addField(partAt(states, path), key, replace(value));
-      },
+    hashOutcomes(trial, ({ states }) => {
+      undoWrites();
+      for (const { path, key, value } of present) addField(partAt(states, path), key, replace(value));
     });
   const placed: (readonly [constant: object, copy: object])[] = [];
   const placeCopy = (constant: object): object => {
@@ -129,7 +121,7 @@ function findUseOfConstants(trial: Trial, constants: ReadonlyMap<string, readonl
   const changed = new Set(placed.filter((pair) => !isSameJson(...pair)).map(([constant]) => constant));
   const withConstants = hashWith((constant) => (changed.has(constant) ? copyFlat(constant) : constant));
   undoWrites();
-  return withConstants === null || withConstants === withCopies ? [] : [warnOfIdentity(trial)];
+  return warnOfIdentity(trial, withCopies, withConstants);
 }
 
 /** An object of a declared state that holds only primitives. `path` leads to the object that has it under `key`. */
@@ -153,10 +145,12 @@ const isObject = (value: unknown): boolean => typeof value === 'object' && value
 const copyFlat = (value: object): object =>
   Object.assign(Array.isArray(value) ? [] : Object.create(Object.getPrototypeOf(value)), value);
 
-const warnOfIdentity = ({ place }: Trial): Warning => ({
-  name: 'identity-comparison',
-  text: `${place} compares objects or lists by identity, as ===, includes and Set do, but the checker makes copies, so equal values are not identical; if they should count as the same, compare their fields`,
-});
+function warnOfIdentity({ place }: Trial, withCopies: readonly unknown[], withShared: unknown[]): Warning[] {
+  // A write to a shared object throws. That call says nothing, since the write would show in all places at once.
+  if (withShared.includes(null) || isSameJson(withShared, withCopies)) return [];
+  const text = `${place} compares objects or lists by identity, as ===, includes and Set do, but the checker makes copies, so equal values are not identical; if they should count as the same, compare their fields`;
+  return [{ name: 'identity-comparison', text }];
+}
 
 /**
  * Replaces equal objects in the arguments by one frozen object, and returns whether there were any. The states
@@ -164,7 +158,7 @@ const warnOfIdentity = ({ place }: Trial): Warning => ({
  *
  * @param sharesSiblings whether to replace equal elements of one list too
  */
-function shareEqualObjects({ states, messages }: Arguments, sharesSiblings: boolean): boolean {
+function shareEqualObjects({ states, messages }: Call, sharesSiblings: boolean): boolean {
   const firsts = new Interner<object>(/* freeze */ (value) => value);
   let hasShared = false;
   const shareParts = (whole: Any) => {
@@ -182,55 +176,9 @@ function shareEqualObjects({ states, messages }: Arguments, sharesSiblings: bool
   return hasShared;
 }
 
-/** Replaces parts of a copy by the frozen parts of the original. That is faster than comparing the parts again. */
-function takeFrozenParts(copy: Any, original: Any): void {
-  for (const key of Object.keys(original)) {
-    const part = original[key];
-    if (typeof part !== 'object' || part === null) continue;
-    if (Object.isFrozen(part)) addField(copy, key, part);
-    else takeFrozenParts(copy[key], part);
-  }
-}
-
-interface Hooks {
-  /** Changes the arguments before each call. */
-  vary?(args: Arguments): unknown;
-  /** Gets the states after each call, and the sent messages. */
-  inspect?(after: Arguments): void;
-}
-
-/**
- * Returns a hash of the results of a trial, including the changed states and the sent messages. Returns null if
- * the function throws. Texts of the results would take longer to build than all the calls take.
- */
-function hashResults(trial: Trial, { vary, inspect }: Hooks = {}): number | null {
-  let hash = 0;
-  const hasReturned = attempt(() => {
-    const args = copyArguments(trial);
-    vary?.(args);
-    const { result = null, sent } = call(trial, args);
-    inspect?.({ states: args.states, messages: sent.map(([, message]) => message) });
-    hash = hashOfJson([hash, args.states, sent, result]);
-  });
-  return hasReturned ? hash : null;
-}
-
-const copyArguments = ({ states, input = [] }: Trial): Arguments => ({
-  states: copyJson(states as Any[]),
-  messages: copyJson(Array.isArray(input) ? input : [input]),
-});
-
-function call({ input, run }: Trial, { states, messages }: Arguments) {
-  const sent: [to: unknown, message: AnyMessage][] = [];
-  const result = run(states, Array.isArray(input) ? messages : messages[0], (to, message) => {
-    sent.push([to, message]);
-  });
-  return { result, sent };
-}
-
 type ObjectVisitor = (object: Any, path: string) => void;
 
-function forEachArgumentObject({ of }: Trial, { states, messages }: Arguments, visit: ObjectVisitor): void {
+function forEachArgumentObject({ of }: Trial, { states, messages }: Call, visit: ObjectVisitor): void {
   for (const [position, state] of states.entries()) forEachObject(state, of[position]!, visit);
   for (const message of messages) forEachObject(message, `<${message.type} message>`, visit);
 }
