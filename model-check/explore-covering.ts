@@ -3,11 +3,12 @@ import type { InternalCheckOptions } from './check-options.ts';
 import { CoveringSearch } from './covering/covering-search.ts';
 import { findWitnessPath } from './covering/witness-path.ts';
 import { describeInFullSystem } from './dead-messages/passes.ts';
-import { concludeSearch } from './explore.ts';
 import type { DraftReport } from './report/draft-report.ts';
 import type { StopReason } from './report/stop-reason.ts';
+import { concludeSearch } from './search/build-report.ts';
 import { MAX_BATCH_STATES } from './search/limits.ts';
 import { createAdaptiveBatchSize, createThrottledYield } from './search/pacing.ts';
+import { countProgress } from './search/progress.ts';
 import { hasDecisiveViolation, selectViolationToShow } from './search/report-parts.ts';
 import type { CheckContext } from './search-runner.ts';
 import type { Envelope, System } from './system/system.ts';
@@ -28,7 +29,7 @@ export async function exploreCovering<S, M extends Envelope, E>(
   for (const [tracked, { steps }] of paths) tracked.depth = steps.length;
   history.close();
 
-  const summary = await concludeSearch(search, new Map(), stopped, options, context);
+  const summary = await concludeSearch(search, { decided: new Map(), stopped }, options, context);
   const report = { ...summary, covering: { combinations: search.cores.size } };
   const violated = selectViolationToShow(search, options.showFirst);
   const path = violated && paths.get(violated);
@@ -72,7 +73,7 @@ async function runSearch<S, M extends Envelope, E>(
   let sliceEnd = 0;
   search.start();
   while (!search.done && !shouldAbandon()) {
-    const { size, cursor, transitions, depth, violated } = search;
+    const { size, cursor, violated } = search;
     if (violated.length > knownViolations && enough(violated.map(({ name }) => name)))
       return { kind: 'violation' };
     knownViolations = violated.length;
@@ -82,15 +83,7 @@ async function runSearch<S, M extends Envelope, E>(
     if (cursor >= sliceEnd) sliceEnd = cursor + limits.nextSliceSize(size);
     if (performance.now() - reportedAt >= 1000) {
       reportedAt = performance.now();
-      const statesPerSecond = Math.round(size / seconds());
-      onProgress?.({
-        states: size,
-        transitions,
-        depth,
-        frontier: size - cursor,
-        seconds: seconds(),
-        statesPerSecond,
-      });
+      onProgress?.(countProgress(search, seconds()));
     }
     reuse.during(() => search.run(Math.min(nextBatchSize(), sliceEnd - cursor), maxComparisons));
     await pause();

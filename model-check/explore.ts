@@ -1,19 +1,10 @@
 /** The breadth-first search of a check: creates the search, runs it (search-runner.ts), and builds its report. */
 import type { InternalCheckOptions } from './check-options.ts';
 import { searchWithoutDeadMessages } from './dead-messages/passes.ts';
-import { verifyPurity } from './gateway/fresh-realm.ts';
 import type { DraftReport } from './report/draft-report.ts';
-import type { StopReason } from './report/stop-reason.ts';
 import { BreadthFirstSearch } from './search/breadth-first-search.ts';
-import {
-  buildReport,
-  type CountedSearch,
-  type DecidedReachability,
-  type NamedReview,
-  reviewSearch,
-} from './search/build-report.ts';
+import { concludeSearch, type DecidedReachability } from './search/build-report.ts';
 import { createRecordedSearch, resumeSearch } from './search/checkpoint.ts';
-import { createThrottledYield } from './search/pacing.ts';
 import { ParallelSearch } from './search/parallel-search.ts';
 import type { SpillPolicy } from './search/spill.ts';
 import { type CheckContext, SearchRunner } from './search-runner.ts';
@@ -23,11 +14,8 @@ import { UnsuitedToSlots } from './slot-search/slot-space.ts';
 import { listHandlers } from './slot-search/translation.ts';
 import type { Envelope, System } from './system/system.ts';
 import { SystemError } from './system/system-error.ts';
-import { isAccepted } from './system/warning.ts';
 import type { Forgetting } from './tables/live-channel.ts';
 
-/** The number of calls that the test for purity repeats if a violation has stopped the search. */
-const MAX_CALLS_AFTER_VIOLATION = 2048;
 const MAX_HEAD_START_SECONDS = 10;
 
 interface Exploration<S, M extends Envelope, E> {
@@ -67,14 +55,13 @@ async function exploreBySlots<S, M extends Envelope, E>(
     const search = reuse.during(() => new SlotSearch(system, handlers, reuse, options));
     // The general search refuses checkpoints for such a system, which must not depend on how long the search takes.
     if (checkpoints && search.globalChecks.feature !== undefined) return undefined;
-    const { decided, stopped } = await new SearchRunner(search, options, context).run(
-      () => performance.now() >= end,
-    );
-    if (checkpoints && !search.done && stopped?.kind !== 'violation') return undefined;
-    const report = await concludeSearch(search, decided, stopped, options, context);
+    const result = await new SearchRunner(search, options, context).run(() => performance.now() >= end);
+    if (checkpoints && !search.done && result.stopped?.kind !== 'violation') return undefined;
+    // The review may first see only some of the states, and a warning may be about what the others have.
+    const report = await concludeSearch(search, result, options, context, listReviewedStates(search));
     // Such a design sends no messages, so none is kept.
     const deadMessages = forgetsDeadMessages && { deadMessages: { passes: 1, keptInFull: [] } };
-    return { search, decided, report: { ...report, ...deadMessages } };
+    return { search, decided: result.decided, report: { ...report, ...deadMessages } };
   } catch (error) {
     if (error instanceof UnsuitedToSlots) return undefined;
     throw error;
@@ -94,9 +81,8 @@ async function runSearch<S, M extends Envelope, E>(
   options: InternalCheckOptions,
   context: CheckContext,
 ): Promise<Exploration<S, M, E>> {
-  const { decided, stopped } = await new SearchRunner(search, options, context).run();
-  const report = await concludeSearch(search, decided, stopped, options, context);
-  return { report, search, decided };
+  const result = await new SearchRunner(search, options, context).run();
+  return { report: await concludeSearch(search, result, options, context), search, decided: result.decided };
 }
 
 /** Does the same in several passes, each of which is a search (dead-messages/passes.ts). */
@@ -113,41 +99,9 @@ async function exploreWithoutDeadMessages<S, M extends Envelope, E>(
   const { search, result, reached, passes, keptInFull, isVerified } = reduced;
   const stopped = result.stopped ?? reduced.goalsStopped;
   // A state whose only steps send dead messages has successors in the full system, so dead ends are not reported.
-  const { deadEnds: _, ...report } = await concludeSearch(search, result.decided, stopped, options, context);
+  const { deadEnds: _, ...report } = await concludeSearch(search, { ...result, stopped }, options, context);
   const deadMessages = { passes, keptInFull: [...keptInFull], ...(!isVerified && { unverified: true }) };
   return { report: { ...report, reached, deadMessages }, search, decided: result.decided };
-}
-
-/** Lets the system review a search that has ended, tests the purity of its functions, and builds the report. */
-export async function concludeSearch<S, M extends Envelope, E>(
-  search: CountedSearch<S, M, E>,
-  decided: DecidedReachability<S, M, E>,
-  stopped: StopReason | null,
-  options: InternalCheckOptions,
-  context: CheckContext,
-): Promise<DraftReport> {
-  const { limits, seconds } = context;
-  // After an interrupt, a user is waiting, and the fresh realm may take seconds to load a large module.
-  // A counterexample needs no fresh realm, because it can be judged on its own.
-  const recordings =
-    search.violated.length > 0 || stopped?.kind === 'interrupt' ? undefined : context.recordings;
-  // The review comes first, because it can name the cause of what the test for purity sees only as a difference.
-  let review!: NamedReview;
-  const accepted = [...(search.system.acceptedWarnings ?? []), ...(options.acceptedWarnings ?? [])];
-  // A search by slots may first show the review only some of its states, and a warning may be about what the others have.
-  for (const shown of search instanceof SlotSearch ? listReviewedStates(search) : [{}]) {
-    review = await reviewSearch(search, { ...options, properties: context.properties }, recordings, shown);
-    if (review.warnings.every((warning) => isAccepted(warning, accepted))) break;
-  }
-  const { bytes } = search;
-  const limitReached = () => limits.reasonToStopReplay(bytes);
-  // A search that a violation has stopped claims of no property that it holds, and a user is waiting for the run.
-  if (stopped?.kind === 'violation') search.gateway.callLog.thinOut(MAX_CALLS_AFTER_VIOLATION);
-  // `verifyPurity` throws if a function is not pure, and returns false if a limit cuts the test short.
-  const shouldStop = () => limitReached() !== null;
-  const isPurityTested = await verifyPurity(search.gateway, createThrottledYield(), shouldStop, recordings);
-  const reasonToStop = isPurityTested ? stopped : (stopped ?? limitReached());
-  return buildReport(search, decided, review, options, reasonToStop, seconds());
 }
 
 function createSearch<S, M extends Envelope, E>(

@@ -1,13 +1,12 @@
 /** Runs a search in short batches, between which it enforces limits, saves checkpoints and reports progress. */
 import type { InternalCheckOptions } from './check-options.ts';
-import type { Recordings } from './gateway/fresh-realm.ts';
 import type { TrackedProperty } from './properties/property-checker.ts';
 import type { Reuse } from './purity/reuse.ts';
 import type { StopReason } from './report/stop-reason.ts';
 import type { BreadthFirstSearch } from './search/breadth-first-search.ts';
-import type { DecidedReachability } from './search/build-report.ts';
+import type { ConclusionContext, DecidedReachability, SearchResult } from './search/build-report.ts';
 import { createCheckpoint } from './search/checkpoint.ts';
-import { type Limits, MAX_BATCH_STATES } from './search/limits.ts';
+import { MAX_BATCH_STATES } from './search/limits.ts';
 import { createAdaptiveBatchSize, createThrottledYield, MIN_TURN_MS } from './search/pacing.ts';
 import { measureProgress } from './search/progress.ts';
 import { Reachability } from './search/reachability.ts';
@@ -18,24 +17,12 @@ import type { Envelope } from './system/system.ts';
 const PROGRESS_INTERVAL_MS = 1000;
 
 /** What all phases of one check share. */
-export interface CheckContext {
-  readonly limits: Limits;
+export interface CheckContext extends ConclusionContext {
   /** Decides when the search moves its states to disk. Undefined if the search must stay in memory. */
   readonly spill: SpillPolicy | undefined;
-  /** Returns the duration of the check so far, including the time before the checkpoint that it resumes. */
-  readonly seconds: () => number;
-  /** The names of all selected properties, including those that a later search decides. */
-  readonly properties: readonly string[];
-  /** Collects calls for the fresh realm. Undefined if the system has none. */
-  readonly recordings: Recordings | undefined;
   readonly reuse: Reuse;
   /** Receives a search of all actors that has found no violation. */
   readonly onFinished?: <S, M extends Envelope, E>(search: BreadthFirstSearch<S, M, E>) => void;
-}
-
-interface SearchResult<S, M extends Envelope, E> {
-  readonly decided: DecidedReachability<S, M, E>;
-  readonly stopped: StopReason | null;
 }
 
 /** Runs the breadth-first search, and then one search for each `alwaysReachable` property. */

@@ -14,11 +14,8 @@ import { computeMask } from './tables.ts';
  *
  * A step's *delta* is the amount that it adds to each field. The cluster finds states by their keys.
  */
-export async function findPathToViolation(
-  { systemTables, entries, levels, cluster }: LevelSearch,
-  property: TrackedProperty,
-): Promise<Path> {
-  const { checker, tabulation, initials, fields } = systemTables;
+export async function findPathToViolation(search: LevelSearch, property: TrackedProperty): Promise<Path> {
+  const { checker, tabulation, initials, fields, entries, levels, cluster } = search;
   const initial = initials.find((state) => checker.isViolatedIn(property, state));
   if (initial) return { initial, steps: [] };
 
@@ -46,7 +43,7 @@ export async function findPathToViolation(
   // This mask reads every field in full, so the key of a state is the table index 0 followed by the state
   // itself.
   const identityMask = computeMask(
-    systemTables,
+    search,
     { reads: Array.from({ length: fields.count }, (_, field) => [field]) },
     /* tableIndex */ 0,
   );

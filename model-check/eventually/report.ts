@@ -151,15 +151,12 @@ async function decideGroup<S, M extends Envelope, E>(
 
   // The calls are recorded for the fresh realm even after a violation, because a liveness violation depends on all
   // calls, not only on those in its run.
-  const getStopReason = () => checkLimits(/* stateCount */ 0);
-  const isRepetitionComplete = await verifyPurity(
+  const stopped = await verifyPurity(
     gateway,
     throttledYield,
-    () => getStopReason() !== null,
+    () => checkLimits(/* stateCount */ 0),
     recordings,
   );
-  // `holds` needs the complete repetition. A limit that has cut it short stays exceeded.
-  const stopped = isRepetitionComplete ? null : getStopReason();
   const isViolated = decisions.some(({ counterexample }) => counterexample);
   return stopped === null || isViolated ? decisions : [{ row: { verdict: 'incomplete' }, stopped }];
 }

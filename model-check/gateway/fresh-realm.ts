@@ -9,6 +9,7 @@
 import { spreadIndexes } from '../containers/int-array.ts';
 import type { HostWatch } from '../purity/host-functions.ts';
 import type { Reuse } from '../purity/reuse.ts';
+import type { StopReason } from '../report/stop-reason.ts';
 import type { Envelope, Explored, LocalStep, Property, System } from '../system/system.ts';
 import type { CallLog, RecordedCall } from './call-log.ts';
 import type { ValidatingGateway } from './gateway.ts';
@@ -99,7 +100,7 @@ export const toExplored = ({
 });
 
 /**
- * Repeats the recorded calls of a search in this thread. Returns false if `shouldStop` ended the repetition early.
+ * Repeats the recorded calls of a search in this thread. Returns the reason if a limit ends the repetition early.
  *
  * @param recordings receives a sample of the calls, unless the repetition ends early
  * @throws SystemError naming a function that is not pure
@@ -107,32 +108,33 @@ export const toExplored = ({
 export async function verifyPurity(
   { callLog, originalSystem }: ValidatingGateway,
   pause: () => Promise<void>,
-  shouldStop: () => boolean,
+  getStopReason: () => StopReason | null,
   recordings: Recordings | undefined,
-): Promise<boolean> {
+): Promise<StopReason | null> {
   const calls = recordings ? callLog.sample(MAX_REALM_CALLS) : [];
   const watch = recordings && findPurityTest(originalSystem)?.hostWatch;
   // `repeat` is a generator that yields after every few calls.
   const repetition = callLog.repeat(watch);
   let testedAt = -Infinity;
-  const takeTurn = (): 'done' | 'stopped' | 'paused' => {
+  const takeTurn = (): StopReason | 'done' | 'paused' => {
     for (const turnEnd = performance.now() + TURN_MS; !repetition.next().done;) {
       // Testing the limits takes a system call, which costs more than a few calls of a fast function.
       if (performance.now() - testedAt < LIMIT_TEST_INTERVAL_MS) continue;
       testedAt = performance.now();
-      if (shouldStop()) return 'stopped';
+      const stopped = getStopReason();
+      if (stopped) return stopped;
       if (testedAt > turnEnd) return 'paused';
     }
     return 'done';
   };
-  for (let turn = 'paused'; turn !== 'done'; await pause()) {
+  for (let turn: ReturnType<typeof takeTurn> = 'paused'; turn !== 'done'; await pause()) {
     watch?.start();
     try {
       turn = takeTurn();
     } finally {
       watch?.stop();
     }
-    if (turn === 'stopped') return false;
+    if (typeof turn === 'object') return turn;
   }
   const { properties, coverageGoals = [] } = originalSystem;
   if (calls.length > 0)
@@ -141,7 +143,7 @@ export async function verifyPurity(
       coverageGoals: coverageGoals.map(({ name }) => name),
       calls,
     });
-  return true;
+  return null;
 }
 
 /**

@@ -1,15 +1,17 @@
-/** Summarizes a breadth-first search as a report, without a counterexample. */
+/** Concludes a search that has ended, with a report that has no counterexample yet. */
 import { spreadIndexes } from '../containers/int-array.ts';
-import { type Recordings, sampleExplored } from '../gateway/fresh-realm.ts';
+import { type Recordings, sampleExplored, verifyPurity } from '../gateway/fresh-realm.ts';
 import type { TrackedProperty } from '../properties/property-checker.ts';
 import type { DraftReport } from '../report/draft-report.ts';
 import type { Report, Verdict } from '../report/report.ts';
 import type { StopReason } from '../report/stop-reason.ts';
 import { addWarnings, type WarningPolicy } from '../report/warnings.ts';
 import type { Envelope, Explored, Review } from '../system/system.ts';
-import type { Warning } from '../system/warning.ts';
+import { isAccepted, type Warning } from '../system/warning.ts';
 import { OrderedLink } from '../tables/ordered-link.ts';
 import type { BreadthFirstSearch } from './breadth-first-search.ts';
+import type { LimitOptions, Limits } from './limits.ts';
+import { createThrottledYield } from './pacing.ts';
 import type { Reachability } from './reachability.ts';
 import { summarizeCoverageGoals, summarizeRules } from './report-parts.ts';
 import type { SystemTables } from './system-tables.ts';
@@ -17,8 +19,13 @@ import type { SystemTables } from './system-tables.ts';
 /** The finished search for each `alwaysReachable` property that has been decided. */
 export type DecidedReachability<S, M extends Envelope, E> = Map<TrackedProperty, Reachability<S, M, E>>;
 
+export interface SearchResult<S, M extends Envelope, E> {
+  readonly decided: DecidedReachability<S, M, E>;
+  readonly stopped: StopReason | null;
+}
+
 /** A search, as far as a report describes it. */
-export type CountedSearch<S, M extends Envelope, E> = SystemTables<S, M, E> &
+type CountedSearch<S, M extends Envelope, E> = SystemTables<S, M, E> &
   Pick<BreadthFirstSearch<S, M, E>, 'done' | 'size' | 'cursor' | 'transitions'> &
   Partial<
     Pick<
@@ -28,67 +35,92 @@ export type CountedSearch<S, M extends Envelope, E> = SystemTables<S, M, E> &
   >;
 
 /** The options of a check that affect only its report. */
-interface ReportOptions {
+export interface ReportOptions {
+  /** The configuration of the system, which is copied to the report. */
   readonly configuration?: Report['configuration'];
+  /** The name of the mutant that is being checked, which is copied to the report. */
   readonly mutant?: string | null;
+  /** Whether to report how many states each code path (the kernel or TypeScript) has expanded. */
   readonly paths?: boolean;
-  readonly peakMemory?: () => number;
 }
 
 /** A review in which every warning has a name. */
-export type NamedReview = Omit<Review, 'warnings'> & { readonly warnings: readonly Warning[] };
-
-/** The tables of a search that a review reads. A search on a cluster has them too. */
-type ReviewedSearch<S, M extends Envelope, E> = Pick<
-  CountedSearch<S, M, E>,
-  'system' | 'tabulation' | 'steps' | 'done'
->;
+type NamedReview = Omit<Review, 'warnings'> & { readonly warnings: readonly Warning[] };
 
 export interface VariantOptions {
   /** Is set if the system is one of several variants, and receives what its search has met. */
   readonly onVariantExplored?: ((explored: Explored<unknown, Envelope, unknown>) => void) | undefined;
 }
 
-interface ReviewedCheck extends Pick<WarningPolicy, 'acceptedWarnings'>, VariantOptions {
-  /** The names of the properties that the check decides. */
+type ConclusionOptions = LimitOptions & ReportOptions & VariantOptions & WarningPolicy;
+
+/** What the end of a search needs from its check. */
+export interface ConclusionContext {
+  readonly limits: Limits;
+  /** Returns the duration of the check so far, including the time before the checkpoint that it resumes. */
+  readonly seconds: () => number;
+  /** The names of all selected properties, including those that a later search decides. */
   readonly properties: readonly string[];
+  /** Collects calls for the fresh realm. Undefined if the system has none. */
+  readonly recordings: Recordings | undefined;
 }
+
+/** The number of calls that the test for purity repeats if a violation has stopped the search. */
+const MAX_CALLS_AFTER_VIOLATION = 2048;
 
 /**
- * Lets the system look back at its search.
+ * Lets the system review a search that has ended, tests the purity of its functions, and builds the report.
  *
- * @param recordings receives a sample of the search, which the fresh realm reviews again
- * @param shown replaces what the tables say, if they lack most states
+ * @param excerpts each replaces what the tables say in one review, until a review has no warning
  */
-export async function reviewSearch<S, M extends Envelope, E>(
-  search: ReviewedSearch<S, M, E>,
-  { properties, acceptedWarnings = [], onVariantExplored }: ReviewedCheck,
-  recordings: Recordings | undefined,
-  shown: Partial<Explored<S, M, E>> = {},
-): Promise<NamedReview> {
-  const { system } = search;
-  const explored = {
-    ...summarizeExploration(search),
-    ...shown,
-    properties,
-    acceptedWarnings: [...(system.acceptedWarnings ?? []), ...acceptedWarnings],
-    hasVariants: onVariantExplored !== undefined,
-  };
-  onVariantExplored?.(explored);
-  const { warnings = [], ...review } = (await system.reviewExploration?.(explored)) ?? {
-    covers: system.covers,
-  };
-  if (recordings) recordings.explored = sampleExplored(system, explored);
-  const toNamed = (warning: Warning | string): Warning =>
-    typeof warning === 'string' ? { name: 'custom', text: warning } : warning;
-  return { ...review, warnings: warnings.map(toNamed) };
+export async function concludeSearch<S, M extends Envelope, E>(
+  search: CountedSearch<S, M, E>,
+  { decided, stopped }: SearchResult<S, M, E>,
+  options: ConclusionOptions,
+  { limits, seconds, properties, recordings: allRecordings }: ConclusionContext,
+  excerpts: Iterable<Partial<Pick<Explored<S, M, E>, 'statesOf'>>> = [{}],
+): Promise<DraftReport> {
+  const { system, gateway } = search;
+  // After an interrupt, a user is waiting, and the fresh realm may take seconds to load a large module.
+  // A counterexample needs no fresh realm, because it can be judged on its own.
+  const recordings = search.violated.length > 0 || stopped?.kind === 'interrupt' ? undefined : allRecordings;
+  const acceptedWarnings = [...(system.acceptedWarnings ?? []), ...(options.acceptedWarnings ?? [])];
+  const hasVariants = options.onVariantExplored !== undefined;
+  // The review comes first, because it can name the cause of what the test for purity sees only as a difference.
+  let review!: NamedReview;
+  for (const excerpt of excerpts) {
+    const explored = {
+      ...summarizeExploration(search),
+      ...excerpt,
+      properties,
+      acceptedWarnings,
+      hasVariants,
+    };
+    options.onVariantExplored?.(explored);
+    review = nameWarnings(
+      (await system.reviewExploration?.(explored)) ?? { covers: system.covers, warnings: [] },
+    );
+    if (recordings) recordings.explored = sampleExplored(system, explored);
+    if (review.warnings.every((warning) => isAccepted(warning, acceptedWarnings))) break;
+  }
+  const { bytes } = search;
+  // A search that a violation has stopped claims of no property that it holds, and a user is waiting for the run.
+  if (stopped?.kind === 'violation') gateway.callLog.thinOut(MAX_CALLS_AFTER_VIOLATION);
+  const getStopReason = () => limits.reasonToStopReplay(bytes);
+  const cutShort = await verifyPurity(gateway, createThrottledYield(), getStopReason, recordings);
+  return buildReport(search, decided, review, options, stopped ?? cutShort, seconds());
 }
 
-export function buildReport<S, M extends Envelope, E>(
+const nameWarnings = ({ warnings = [], ...review }: Review): NamedReview => ({
+  ...review,
+  warnings: warnings.map((each) => (typeof each === 'string' ? { name: 'custom', text: each } : each)),
+});
+
+function buildReport<S, M extends Envelope, E>(
   search: CountedSearch<S, M, E>,
   decided: DecidedReachability<S, M, E>,
   { covers, warnings, idleRules }: NamedReview,
-  options: ReportOptions,
+  options: ConclusionOptions,
   stopped: StopReason | null,
   seconds: number,
 ): DraftReport {
@@ -199,7 +231,7 @@ function summarizeExploration<S, M extends Envelope, E>({
   tabulation,
   steps,
   done,
-}: ReviewedSearch<S, M, E>): Omit<Explored<S, M, E>, keyof ReviewedCheck> {
+}: CountedSearch<S, M, E>): Omit<Explored<S, M, E>, 'properties' | 'acceptedWarnings'> {
   return {
     isComplete: done,
     statesOf: (actor) =>

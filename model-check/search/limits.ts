@@ -1,18 +1,28 @@
 import type { StopReason } from '../report/stop-reason.ts';
 
-/** The limits of a check. `CheckOptions` has the same fields. */
+/** The limits of a check. */
 export interface LimitOptions {
-  /** The search stops when it has more distinct states than this. */
+  /** Stops the check once it has found more than this number of distinct states. */
   readonly maxStates?: number;
-  /** The time limit, in seconds. */
+  /** Stops the check after this number of seconds. */
   readonly timeLimit?: number;
-  /** The memory limit, in bytes. */
-  readonly maxMemory?: number;
-  /** Interrupts the check. */
-  readonly signal?: AbortSignal;
-  /** The `performance.now()` time from which the time limit counts. The default is the current time. */
+  /**
+   * The moment from which `timeLimit` counts, as a value of `performance.now()`. By default, the time of the
+   * call.
+   */
   readonly since?: number;
-  /** Returns the peak memory of the process, in bytes. Without it, the size of the search's tables counts. */
+  /**
+   * Stops the check before its memory use exceeds this number of bytes. Memory use is measured by
+   * `peakMemory` if that is given, and otherwise as the size of the tables that grow with the number of
+   * states.
+   */
+  readonly maxMemory?: number;
+  /** Stops the check when the signal is aborted. */
+  readonly signal?: AbortSignal;
+  /**
+   * Returns the peak memory use of the process in bytes. By default, the size of the tables that grow with
+   * the number of states is used instead.
+   */
   readonly peakMemory?: () => number;
 }
 

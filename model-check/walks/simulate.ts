@@ -164,8 +164,8 @@ class Simulation<S, M extends Envelope, E> {
 
   /** Repeats the calls of the system's functions, to detect functions that are not pure. */
   private async verifyPurity({ gateway }: SystemTables<S, M, E>, recordings?: Recordings): Promise<void> {
-    const shouldStop = () => this.sampling.limits.reasonToStopReplay(/* bytes */ 0) !== null;
-    await verifyPurity(gateway, createThrottledYield(), shouldStop, recordings);
+    const getStopReason = () => this.sampling.limits.reasonToStopReplay(/* bytes */ 0);
+    await verifyPurity(gateway, createThrottledYield(), getStopReason, recordings);
   }
 }
 
