@@ -14,7 +14,7 @@ import {
 } from '../../model-check/internal.ts';
 import { InputError, type PlaceFormatter, previewValue } from '../support/input-error.ts';
 import { findRecordedInitialState, followRecordedSteps, toComparisonKey } from './follow.ts';
-import { findViolationOfReplay } from './violation.ts';
+import { toCounterexample } from './violation.ts';
 
 /**
  * Replays a counterexample, and checks that it still violates its property.
@@ -51,13 +51,11 @@ export function replayCounterexample<S, M extends Envelope, E>(
 
   // Take the recorded steps. `followRecordedSteps` ends early at the first step that is not enabled.
   const takenSteps: ReferenceStep<S, M, E>[] = [];
-  const describedSteps: CounterexampleStep[] = [];
   for (const step of followRecordedSteps(system, steps, initialState)) {
     const index = takenSteps.length;
     takenSteps.push(step);
     const actual = describeStep(system, step, index + 1);
     requireSameStep(steps[index]!, actual, (field) => locateField('steps', index, field));
-    describedSteps.push(actual);
   }
   const disabledStep = steps[takenSteps.length];
   if (disabledStep)
@@ -65,28 +63,13 @@ export function replayCounterexample<S, M extends Envelope, E>(
       `${locateField('steps', takenSteps.length)}: ${previewValue(disabledStep.text)}: expected a step that is enabled in that state`,
     );
 
-  const facts = findViolationOfReplay(
-    system,
-    property,
-    { initialState, steps: takenSteps, repeated },
-    locateField(),
-  );
-  if (facts === undefined) {
+  const run = { initial, initialState, steps: takenSteps, repeated };
+  const confirmed = toCounterexample(system, property, run, locateField());
+  if (!confirmed)
     throw new InputError(
       `${locateField()}: cannot confirm the violation: ${propertyName} is not violated after ${length} steps`,
     );
-  }
-
-  const { statement, eventually } = property;
-  return {
-    property: propertyName,
-    statement,
-    length,
-    steps: describedSteps,
-    facts,
-    ...(initial && { initial }),
-    ...(eventually ? { repeated } : {}),
-  };
+  return confirmed;
 }
 
 /**

@@ -36,17 +36,21 @@ export function* followRecordedSteps<S, M extends Envelope, E>(
   initial = initialStateUnvalidated(system),
 ): Generator<ReferenceStep<S, M, E>, void> {
   let state: ReferenceState<S, M> = initial;
-  for (const { actor, event } of steps) {
-    const key = toComparisonKey([actor, event]);
-    // A step in which several actors take part is identified by its first local step. The `steps` of a
-    // `ReferenceStep` are its local steps.
-    const matchingStep = stepsFromUnvalidated(system, state).find(
-      ({ steps: [first] }) => first && toComparisonKey([first.actor, first.event]) === key,
-    );
+  for (const recorded of steps) {
+    const matchingStep = findRecordedStep(stepsFromUnvalidated(system, state), recorded);
     if (!matchingStep) return;
     yield matchingStep;
     state = matchingStep.next;
   }
+}
+
+/** A step in which several actors take part is identified by the first of its local `steps`. */
+export function findRecordedStep<S, M extends Envelope, E>(
+  enabled: readonly ReferenceStep<S, M, E>[],
+  { actor, event }: RecordedStep,
+): ReferenceStep<S, M, E> | undefined {
+  const key = toComparisonKey([actor, event]);
+  return enabled.find(({ steps: [first] }) => first && toComparisonKey([first.actor, first.event]) === key);
 }
 
 /**

@@ -1,5 +1,6 @@
 /** Searches the states around a run. A change that only moves a bug by some steps leaves the bug close to its run. */
 import {
+  type Counterexample,
   canonical,
   type Envelope,
   type ReferenceState,
@@ -7,29 +8,23 @@ import {
   type System,
   stepsFromUnvalidated,
 } from '../../model-check/internal.ts';
-import { findViolationOfReplay } from './violation.ts';
 
 /** Without this limit, a design with one step in each state would be followed very far, through ever larger states. */
 const MAX_FURTHER_STEPS = 30;
 
-export interface Neighbourhood<S, M extends Envelope, E> {
-  /** The number of states that the search has met besides those of the run. */
-  readonly size: number;
-  /** The steps from the initial state to a violation, if there is one. */
-  readonly violating?: readonly ReferenceStep<S, M, E>[];
-}
-
 /**
  * Searches breadth-first from all states of a run, the last one first, until it has met `maxSize` further states.
  *
- * @param system has only properties that one state or one step can violate
+ * @param judge returns a counterexample if the last state or the last step of a run is a violation
+ * @returns the number of further states, and the first counterexample
  */
 export function searchAround<S, M extends Envelope, E>(
   system: System<S, M, E>,
   initialState: ReferenceState<S, M>,
   taken: readonly ReferenceStep<S, M, E>[],
   maxSize: number,
-): Neighbourhood<S, M, E> {
+  judge: (run: readonly ReferenceStep<S, M, E>[]) => Counterexample | undefined,
+): { readonly size: number; readonly found?: Counterexample } {
   const runsByState = new Map<string, readonly ReferenceStep<S, M, E>[]>();
   for (let length = taken.length; length >= 0; length--)
     runsByState.set(canonical(taken[length - 1]?.next ?? initialState), taken.slice(0, length));
@@ -40,11 +35,8 @@ export function searchAround<S, M extends Envelope, E>(
       const size = runsByState.size - startCount;
       if (size === maxSize) return { size };
       const steps = [...run, step];
-      const isViolated = system.properties.some(
-        (property) =>
-          findViolationOfReplay(system, property, { initialState, steps, repeated: 0 }) !== undefined,
-      );
-      if (isViolated) return { size, violating: steps };
+      const found = judge(steps);
+      if (found) return { size, found };
       if (steps.length < taken.length + MAX_FURTHER_STEPS)
         runsByState.getOrInsert(canonical(step.next), steps);
     }

@@ -15,9 +15,9 @@ import {
 } from '../../model-check/internal.ts';
 import { formatCount } from '../support/words.ts';
 import { type Counterpart, Counterparts } from './counterparts.ts';
-import { findRecordedInitialState, toComparisonKey } from './follow.ts';
+import { findRecordedInitialState, findRecordedStep, toComparisonKey } from './follow.ts';
 import { searchAround } from './neighbourhood.ts';
-import { findViolationOfReplay } from './violation.ts';
+import { toCounterexample } from './violation.ts';
 
 export interface ReplayedRun {
   /** The steps as the system takes them now. */
@@ -104,27 +104,8 @@ export function replayRun<S, M extends Envelope, E>(
   const taken: ReferenceStep<S, M, E>[] = [];
   const steps: CounterexampleStep[] = [];
   const offered: unknown[] = [];
-  const judge = (
-    property: Property<S, M, E>,
-    run: readonly ReferenceStep<S, M, E>[],
-    cycleLength = 0,
-  ): Counterexample | undefined => {
-    const facts = findViolationOfReplay(system, property, {
-      initialState,
-      steps: run,
-      repeated: cycleLength,
-    });
-    if (facts === undefined) return undefined;
-    return {
-      property: property.name,
-      statement: property.statement,
-      length: run.length,
-      steps: run.map((step, index) => describeStep(system, step, index + 1)),
-      facts,
-      ...(initial && { initial }),
-      ...(property.eventually && { repeated: cycleLength }),
-    };
-  };
+  const judge = (property: Property<S, M, E>, run: readonly ReferenceStep<S, M, E>[], cycleLength = 0) =>
+    toCounterexample(system, property, { initial, initialState, steps: run, repeated: cycleLength });
   const judgeAll = (run: readonly ReferenceStep<S, M, E>[]): Counterexample | undefined =>
     judged
       .values()
@@ -159,9 +140,9 @@ export function replayRun<S, M extends Envelope, E>(
   if (replayed) return { steps, replayed, differences, offered };
 
   const maxSize = selected ? MAX_STATES_AROUND_PROGRAMS : MAX_STATES_AROUND_DESIGN;
-  const { size, violating } = searchAround({ ...system, properties: judged }, initialState, taken, maxSize);
+  const { size, found } = searchAround(system, initialState, taken, maxSize, judgeAll);
   const alsoChecked = `${formatCount(size, 'state')} around it`;
-  return { steps, replayed: violating && judgeAll(violating), differences, offered, alsoChecked };
+  return { steps, replayed: found, differences, offered, alsoChecked };
 }
 
 /** Returns the enabled step that plays the part of a recorded one. */
@@ -174,12 +155,7 @@ function findStep<S, M extends Envelope, E>(
 ): ReferenceStep<S, M, E> | undefined {
   const { actor, event, rule, number } = recorded;
   const isActor = (name = '') => toComparisonKey(name) === toComparisonKey(actor);
-  // A step in which several actors take part is identified by its first local step.
-  const findEvent = (wanted: unknown) =>
-    enabled.find(
-      ({ steps: [first] }) =>
-        isActor(first?.actor) && toComparisonKey(first?.event) === toComparisonKey(wanted),
-    );
+  const findEvent = (wanted: unknown) => findRecordedStep(enabled, { actor, event: wanted });
   const { message, messages, dropped, to } = Object(event);
   // An actor's own event may have fields of these names that hold something else.
   const originals: Envelope[] = [message ?? dropped ?? messages]

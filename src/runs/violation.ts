@@ -1,5 +1,7 @@
 /** Decides with the reference checker whether a run violates a property of any kind. */
 import {
+  type Counterexample,
+  describeStep,
   type Envelope,
   findDeadlock,
   findGlobalStepViolation,
@@ -18,6 +20,8 @@ import { confirmLivenessViolation } from './liveness.ts';
 
 export interface TakenRun<S, M extends Envelope, E> {
   readonly initialState: ReferenceState<S, M>;
+  /** The initial state as the report has recorded it. */
+  readonly initial?: Counterexample['initial'];
   readonly steps: readonly ReferenceStep<S, M, E>[];
   /** The number of final steps that repeat forever. It matters only for a liveness property. */
   readonly repeated: number;
@@ -52,21 +56,32 @@ export function findViolationOfRun<S, M extends Envelope, E>(
 }
 
 /**
- * Like `findViolationOfRun`, within the limit of a replay.
+ * Returns the run as a counterexample, if it violates the property.
  *
  * @param place names the report in the error
  * @throws LimitError if too many states can follow the run
  */
-export function findViolationOfReplay<S, M extends Envelope, E>(
+export function toCounterexample<S, M extends Envelope, E>(
   system: System<S, M, E>,
   property: Property<S, M, E>,
   run: TakenRun<S, M, E>,
   place?: string,
-): string | undefined {
+): Counterexample | undefined {
   const facts = findViolationOfRun(system, property, run, MAX_REPLAYED_LATER_STATES);
-  if (facts !== TOO_MANY_STATES) return facts;
-  const problem = `cannot confirm the violation: more than ${MAX_REPLAYED_LATER_STATES} states can follow the last step, too many for a replay to explore`;
-  throw new LimitError(place === undefined ? problem : `${place}: ${problem}`);
+  if (facts === undefined) return undefined;
+  if (facts === TOO_MANY_STATES) {
+    const problem = `cannot confirm the violation: more than ${MAX_REPLAYED_LATER_STATES} states can follow the last step, too many for a replay to explore`;
+    throw new LimitError(place === undefined ? problem : `${place}: ${problem}`);
+  }
+  return {
+    property: property.name,
+    statement: property.statement,
+    length: run.steps.length,
+    steps: run.steps.map((step, index) => describeStep(system, step, index + 1)),
+    facts,
+    ...(run.initial && { initial: run.initial }),
+    ...(property.eventually && { repeated: run.repeated }),
+  };
 }
 
 /** Returns undefined if the goal is reachable, or if the property's condition `unless` exempts the state. */
