@@ -7,14 +7,7 @@ import type { ChannelPart } from './channel.ts';
 import { TupleInterner } from './interner.ts';
 import { type KnownOutcomes, Outcomes } from './outcomes.ts';
 import type { SentHistory } from './sent-history.ts';
-import {
-  BREAK_EFFECT,
-  CRASH_EFFECT,
-  type Effect,
-  NewTransition,
-  SENDS_NOTHING,
-  type Transition,
-} from './transition.ts';
+import { BREAK_EFFECT, CRASH_EFFECT, type Effect, SENDS_NOTHING, Transition } from './transition.ts';
 import { DEFAULT_TUNING } from './tuning.ts';
 
 export type { Transition };
@@ -101,16 +94,7 @@ export class Tabulation<S, M extends Envelope, E> extends Outcomes<S, M, E> {
     const from = this.sourceLocals.data[id]!;
     const to = this.targetLocals.data[id]!;
     const event = this.eventIds.data[id]!;
-    const { rule, queued, crash, action } = this.effectOf(id);
-    return {
-      actor,
-      from,
-      to,
-      step: this.buildLocalStep(actor, from, to, event, rule, queued),
-      event,
-      crash,
-      action,
-    };
+    return new Transition(this, actor, from, to, event, this.effectOf(id));
   }
 
   changesLocal(id: number): boolean {
@@ -334,7 +318,7 @@ export class Tabulation<S, M extends Envelope, E> extends Outcomes<S, M, E> {
     this.eventIds.push(event);
     this.effects.push(effect);
     if (!effect.action) this.memoOf(actor).transitionIds.add(from, event, id);
-    const transition = new NewTransition(this, actor, from, to, event, effect);
+    const transition = new Transition(this, actor, from, to, event, effect);
     this.listed.push(this.listener(transition) || from !== to ? 1 : 0);
     return id;
   }

@@ -1,25 +1,6 @@
 /** The forms in which the tables store transitions and pass them on. */
 import type { LocalStep } from '../system/system.ts';
 
-/** A local step as the tables store it. */
-export interface Transition<S, M, E> {
-  /** The index of the actor. */
-  readonly actor: number;
-  /** The id of the local state before the step. */
-  readonly from: number;
-  /** The id of the local state after the step. */
-  readonly to: number;
-  readonly step: LocalStep<S, M, E>;
-  /** The id of the event. */
-  readonly event: number;
-  /**
-   * Whether this is an actor's part in the crash of its group. The transition function is not called for it.
-   */
-  readonly crash: boolean;
-  /** Whether this is an actor's part in an action. The transition function is not called for it. */
-  readonly action: boolean;
-}
-
 /** Everything that a transition does apart from changing the actor's variables. */
 export interface Effect<M> {
   readonly rule: string | null;
@@ -65,13 +46,19 @@ interface StepBuilder<S, M, E> {
   ): LocalStep<S, M, E>;
 }
 
-/** A transition that has just been tabulated. Its `step` is built on demand, since most systems never read it. */
-export class NewTransition<S, M, E> implements Transition<S, M, E> {
+/** A local step as the tables store it. Its `step` is built on demand, since most systems never read it. */
+export class Transition<S, M, E> {
+  /** The index of the actor. */
   readonly actor: number;
+  /** The id of the local state before the step. */
   readonly from: number;
+  /** The id of the local state after the step. */
   readonly to: number;
+  /** The id of the event. */
   readonly event: number;
+  /** Whether this is an actor's part in the crash of its group. The transition function is not called for it. */
   readonly crash: boolean;
+  /** Whether this is an actor's part in an action. The transition function is not called for it. */
   readonly action: boolean;
   private readonly tables: StepBuilder<S, M, E>;
   private readonly effect: Effect<M>;

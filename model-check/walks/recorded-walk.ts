@@ -31,7 +31,7 @@ export function createWalkRecorder<S, M extends Envelope, E>(
       if (!transitionIds) break;
       steps.push(
         transitionIds.map((id) => ({
-          ...tables.tabulation.transitionOf(id),
+          step: tables.tabulation.transitionOf(id).step,
           newMessages: tables.tabulation.newMessagesOf(id),
         })),
       );

@@ -116,7 +116,8 @@ describe('the comparison notices', { timeout: TIMEOUT_MS }, () => {
       transition,
       id,
     ) {
-      noteTransition.call(this, transition.crash ? { ...transition, to: transition.from } : transition, id);
+      const selfLoop = Object.create(transition, { to: { value: transition.from } });
+      noteTransition.call(this, transition.crash ? selfLoop : transition, id);
     });
     await expectDisagreement();
   });
