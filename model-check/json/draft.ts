@@ -20,8 +20,11 @@ export function copyJson<T>(value: T, isReversed = false, snapshot?: Snapshot): 
   if (typeof value !== 'object' || value === null) return value;
   if (Array.isArray(value)) {
     const copy = [...value];
-    for (let index = 0; index < copy.length; index++)
-      if (typeof copy[index] === 'object') copy[index] = copyJson(copy[index], isReversed, snapshot);
+    for (let index = 0; index < copy.length; index++) {
+      // With a second read of the element, V8 may deoptimize this function again and again.
+      const element = copy[index];
+      if (typeof element === 'object') copy[index] = copyJson(element, isReversed, snapshot);
+    }
     snapshot?.addList(copy);
     return copy as T;
   }
