@@ -31,7 +31,7 @@ export interface Call {
   states: Any[];
   messages: readonly AnyMessage[];
   send: Send<Any>;
-  readonly sent: { readonly to: unknown; readonly message: AnyMessage }[];
+  readonly sent: [to: unknown, message: AnyMessage][];
   /** Replaces an argument of a claim's function after its view has selected it. */
   view?(value: unknown, view: View): unknown;
   /** Replaces one of the two lists that the function of `everyStep` takes. */
@@ -44,8 +44,7 @@ export function prepareCall({ states, messages = [] }: Pick<Trial, 'states' | 'm
   return {
     states: copyJson(states as Any[]),
     messages: copyJson(messages),
-    // The network replaces the `to` of a forwarded message.
-    send: (to, message) => void sent.push({ to, message: { ...message, to: null } }),
+    send: (to, message) => void sent.push([to, message]),
     sent,
   };
 }

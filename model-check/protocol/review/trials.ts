@@ -83,8 +83,11 @@ function refuseComparedRecipients(trial: Trial): void {
   let isRead = false;
   let isInspected = false;
   const hashWith = (replace: (to: readonly string[]) => unknown) => {
-    const replaceRecipients = ({ messages }: Call) => {
-      for (const message of messages) {
+    const replaceRecipients = (call: Call) => {
+      const { send } = call;
+      // The network replaces the `to` of a forwarded message.
+      call.send = (to, message) => send(to, { ...message, to: null });
+      for (const message of call.messages) {
         const { to } = message;
         const get = () => {
           isRead = true;

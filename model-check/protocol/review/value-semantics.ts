@@ -34,8 +34,8 @@ export function findObjectAssumptions({ actors, handlerTrials, claimTrials }: Su
     for (const initial of initials.slice(0, SAMPLED_INITIAL_STATES)) forEachObject(initial, name, collect);
   const handlers = handlerTrials.map((trial) => {
     const plain = repeat(trial, undefined, (call, result) => {
-      const messages = call.sent.map(({ message }) => message);
-      forEachArgumentObject(trial, { ...call, messages }, collect);
+      const messages = call.sent.map(([, message]) => message);
+      forEachArgumentObject(trial, { states: call.states, messages }, collect);
       return hashOutcome(call, result);
     });
     return { trial, plain };
@@ -80,8 +80,12 @@ function restoreUndefined(trial: Trial, call: Call, undefinedFields: UndefinedFi
 }
 
 function findUseOfIdentity({ trial, plain }: PlainTrial, sharesSiblings: boolean): Warning[] {
-  const share = (call: Call) => shareEqualObjects(call, sharesSiblings);
-  return share(prepareCall(trial)) ? warnOfIdentity(trial, plain, hashOutcomes(trial, share)) : [];
+  const shared = prepareCall(trial);
+  if (!shareEqualObjects(shared, sharesSiblings)) return [];
+  const withShared = hashOutcomes(trial, ({ states, messages }) =>
+    takeFrozenParts([states, messages], [shared.states, shared.messages]),
+  );
+  return warnOfIdentity(trial, plain, withShared);
 }
 
 /**
@@ -176,9 +180,23 @@ function shareEqualObjects({ states, messages }: Call, sharesSiblings: boolean):
   return hasShared;
 }
 
+/** Replaces parts of a copy by the frozen parts of the original. That is faster than comparing the parts again. */
+function takeFrozenParts(copy: Any, original: Any): void {
+  for (const key of Object.keys(original)) {
+    const part = original[key];
+    if (typeof part !== 'object' || part === null) continue;
+    if (Object.isFrozen(part)) addField(copy, key, part);
+    else takeFrozenParts(copy[key], part);
+  }
+}
+
 type ObjectVisitor = (object: Any, path: string) => void;
 
-function forEachArgumentObject({ of }: Trial, { states, messages }: Call, visit: ObjectVisitor): void {
+function forEachArgumentObject(
+  { of }: Trial,
+  { states, messages }: Pick<Call, 'states' | 'messages'>,
+  visit: ObjectVisitor,
+): void {
   for (const [position, state] of states.entries()) forEachObject(state, of[position]!, visit);
   for (const message of messages) forEachObject(message, `<${message.type} message>`, visit);
 }
