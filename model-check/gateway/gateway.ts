@@ -105,7 +105,10 @@ export class ValidatingGateway {
     if (schema instanceof z.ZodOptional) return this.wrapValue(value, schema.unwrap(), place);
     if (schema instanceof z.ZodObject) return this.wrapPart(value as object, schema, place);
     if (!(schema instanceof z.ZodArray)) return value;
-    return (value as unknown[]).map((element) => this.wrapValue(element, schema.element, place));
+    const list = value as unknown[];
+    const wrapped = list.map((element) => this.wrapValue(element, schema.element, place));
+    // A list of names stays the same object, because facts with the very same `of` share their tables.
+    return wrapped.every((element, index) => element === list[index]) ? list : wrapped;
   }
 
   /** Wraps a value only once, so that a fact which two properties share remains one fact. */
