@@ -27,10 +27,10 @@ export function refuseIfStoreFull(
   const bytes = estimateStateBytes(state);
   if (bytes <= maxBytes) return undefined;
   const hasRoomForBookkeeping = bytes <= BOOKKEEPING_FACTOR * maxBytes;
-  const growing = commands.filter(
+  const causes = commands.filter(
     (command) => mayAddData(command) || (!hasRoomForBookkeeping && addsBookkeeping(command, state)),
   );
-  return growing.length === 0 ? undefined : { kind: 'store-full', bytes, maxBytes, growing };
+  return causes.length === 0 ? undefined : { kind: 'store-full', bytes, maxBytes, causes };
 }
 
 /** Returns whether a command watches keys, or gives an expiry to a key that has none. */

@@ -6,13 +6,16 @@ import type { RequestBatcher } from '../../node/runtime/request-batcher.ts';
 import type { StoreCommand } from '../machine/commands.ts';
 import type { StoreReply } from '../machine/reply.ts';
 
+/** A refusal that only some commands of a request have caused. */
+export interface PartialRefusal {
+  readonly causes: readonly StoreCommand[];
+}
+
 /** A request would add data to a store that is larger than its limit. */
-export interface StoreFull {
+export interface StoreFull extends PartialRefusal {
   readonly kind: 'store-full';
   readonly bytes: number;
   readonly maxBytes: number;
-  /** The commands for which there is no room. */
-  readonly growing: readonly StoreCommand[];
 }
 
 /** A request, or its reply, takes more memory as JSON than the node's heap allows. */
@@ -28,7 +31,8 @@ export type RequestRefusal =
   | StoreFull
   | TooLarge
   | NodeRefusal
-  | { readonly kind: 'no-memory-for-reply' | 'restoring' | 'reserved-key' };
+  | ({ readonly kind: 'reserved-key' } & PartialRefusal)
+  | { readonly kind: 'no-memory-for-reply' | 'restoring' };
 
 /** The result of a request that has no replies. */
 export type RequestFailure = { readonly refused: RequestRefusal } | { readonly unknown: UnknownOutcome };

@@ -113,7 +113,8 @@ export class Runtime extends NodeRuntime<StoreCommand, StoreReply, RequestRefusa
       'replies' in result && this.isRestoring ? done({ refused: { kind: 'restoring' } }) : next(result);
     if (commands.every(({ op }) => op === 'size')) this.execute(commands, done);
     else if (commands.every(isQuery)) this.execute(commands, unlessRestoring(done), replyBytes);
-    else if (commands.some(writesReservedKey)) done({ refused: { kind: 'reserved-key' } });
+    else if (commands.some(writesReservedKey))
+      done({ refused: { kind: 'reserved-key', causes: commands.filter(writesReservedKey) } });
     else if (!this.isRestoring) this.execute(commands, done, replyBytes);
     else {
       const write = (read: RequestResult) =>

@@ -2,7 +2,7 @@ import type { Socket } from 'node:net';
 import type { Log } from '../../node/contracts/interfaces.ts';
 import { MAX_REPLY_BYTES, type StoreCommand } from '../machine/commands.ts';
 import { estimateStringBytes } from '../machine/sizes.ts';
-import type { RequestResult, StoreFull } from '../node/request-failure.ts';
+import type { PartialRefusal, RequestRefusal, RequestResult } from '../node/request-failure.ts';
 import { describeFailure, REPLIES_TOO_LONG, Refused } from './errors.ts';
 import type { MemoryBudget, MemoryHolder } from './memory.ts';
 import { nextPortion } from './portion.ts';
@@ -299,8 +299,7 @@ export class Connection implements MemoryHolder {
    * replies. The requests that lack replies then remain pending, and are submitted again.
    */
   private replyToPortion(portion: readonly (readonly StoreCommand[])[], result: RequestResult): void {
-    if ('refused' in result && result.refused.kind === 'store-full')
-      this.rejectGrowingRequests(result.refused);
+    if ('refused' in result && 'causes' in result.refused) this.rejectCauses(result.refused);
     else if ('replies' in result) {
       const replies = result.replies[Symbol.iterator]();
       const encodedReplies: string[] = [];
@@ -319,16 +318,15 @@ export class Connection implements MemoryHolder {
   }
 
   /**
-   * Handles a portion that a full store has refused. The store refuses a whole portion even if only one
-   * command needs room, so this method rejects only the requests with such commands. The other requests
-   * remain pending, and are submitted again.
+   * The store refuses a whole portion even if only one command is the cause, so this method rejects only the
+   * requests with such commands. The other requests remain pending, and are submitted again.
    */
-  private rejectGrowingRequests(refused: StoreFull): void {
+  private rejectCauses(refused: RequestRefusal & PartialRefusal): void {
     this.replyBytes = 0;
-    const growing = new Set(refused.growing);
+    const causes = new Set(refused.causes);
     const error = describeFailure({ refused });
     this.pending = this.pending.map((request) =>
-      getStoreCommands(request).some((command) => growing.has(command))
+      getStoreCommands(request).some((command) => causes.has(command))
         ? rejectRequest(request, error)
         : request,
     );

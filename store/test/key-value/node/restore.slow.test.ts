@@ -2,6 +2,7 @@
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
+import { createClient } from '@redis/client';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { synod, temporaryFolder } from '../../../../test/cli/run.ts';
 import { StoreClient } from '../../../src/cli/store-transfer.ts';
@@ -25,6 +26,7 @@ async function startStore() {
   await store.agree('n1');
   return {
     runtime,
+    url: `redis://${store.configOf('n1').nodes['n1']?.client}`,
     ask: (...words: string[]) => store.ask('n1', ...words),
     run: (...words: string[]) => synod(...words, '--config', store.where.files[0]!),
   };
@@ -173,4 +175,15 @@ test('a client cannot write a reserved key', async () => {
   ])
     expect(await ask(...request.split(' '))).toMatch(/^ERR .* only a restore may write/);
   expect(await ask('SET', 'a', '1')).toBe('OK');
+});
+
+test('a write to a reserved key fails alone in its pipeline', async () => {
+  const client = await createClient({ url: (await startStore()).url }).connect();
+  const replies = await Promise.allSettled([client.set('a', '1'), client.incr(GENERATION), client.incr('a')]);
+  await client.close();
+  expect(replies).toMatchObject([
+    { value: 'OK' },
+    { reason: { message: expect.stringContaining('only a restore may write') } },
+    { value: 2 },
+  ]);
 });

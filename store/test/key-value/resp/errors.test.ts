@@ -15,7 +15,7 @@ test.each<[RequestFailure, string]>([
     'TRYAGAIN nothing was done: there is no memory for the reply',
   ],
   [
-    { refused: { kind: 'store-full', bytes: 2_600_000, maxBytes: 2_000_000, growing: [] } },
+    { refused: { kind: 'store-full', bytes: 2_600_000, maxBytes: 2_000_000, causes: [] } },
     'OOM the store takes 3 MB of at most 2 MB: delete keys, or give every node more memory, a heap of at least 256 MiB (--max-old-space-size=256)',
   ],
   [
