@@ -2,7 +2,7 @@
  * Checks the properties and coverage goals of a system along one live run. The model checker would tabulate every
  * state, which takes longer than a step of a function, and walks seldom meet a state twice.
  */
-import type { CoverageGoal, Envelope, Fact, Local, LocalStep, System } from '../../../model-check/index.ts';
+import type { Envelope, Fact, Local, LocalStep, System } from '../../../model-check/index.ts';
 import { canonical } from '../../../model-check/internal.ts';
 import type { Violation } from './live-run.ts';
 import type { AnyServerEvent } from './live-server.ts';
@@ -68,43 +68,18 @@ export interface JudgedStep<S, M, E> extends LocalStep<S, M, E> {
   readonly messages: readonly M[];
 }
 
-interface FactValue<S, M> {
-  readonly fact: Fact<S, M>;
-  readonly views: unknown[];
-  /** Undefined until the views have been combined. */
-  value: { readonly combined: unknown } | undefined;
-  /** The clauses and goals that read the fact, and are not settled yet. */
-  readers: Reader<S, M>[];
-}
-
-/** A clause or a coverage goal. */
-interface Reader<S, M> {
-  readonly facts: readonly FactValue<S, M>[];
-  /** Whether a fact has changed since the reader was last evaluated. */
-  isDue: boolean;
-}
-
 export class SystemJudge<S, M extends Envelope, E> {
   private readonly system: JudgedSystem<S, M, E>;
-  /** The actors and the observers, whose records appear as states, each with the facts that read it. */
-  private readonly sources = new Map<string, { local: LiveLocal<S, M>; readonly facts: FactValue<S, M>[] }>();
-  private readonly facts = new Map<Fact<S, M>, FactValue<S, M>>();
-  /** The readers of each property's clauses, and of each goal. */
-  private readonly clauseReaders: readonly (readonly Reader<S, M>[])[];
-  private openGoals: { readonly goal: CoverageGoal<S, M, E>; readonly reader: Reader<S, M> | undefined }[];
+  /** The actors and the observers, whose records appear as states. */
+  private readonly locals = new Map<string, LiveLocal<S, M>>();
+  private readonly viewsByFact = new Map<Fact<S, M>, unknown[]>();
+  /** The facts that have changed since the last check. */
+  private readonly changed = new Set<Fact<S, M>>();
 
   constructor(system: JudgedSystem<S, M, E>, initialStates: Iterable<readonly [string, S]>) {
     this.system = system;
     const records = (system.observers ?? []).map(({ name, initial }) => [name, initial as S] as const);
-    for (const [name, state] of [...initialStates, ...records])
-      this.sources.set(name, { local: new LiveLocal(state), facts: [] });
-    this.clauseReaders = system.properties.map(({ clauses = [] }) =>
-      clauses.map(({ facts }) => this.addReader(facts)),
-    );
-    this.openGoals = (system.coverageGoals ?? []).map((goal) => ({
-      goal,
-      reader: goal.state && this.addReader(goal.state.facts),
-    }));
+    for (const [name, state] of [...initialStates, ...records]) this.locals.set(name, new LiveLocal(state));
   }
 
   /** Moves an actor and the observers on, and returns the step as the system's functions read it. */
@@ -114,7 +89,7 @@ export class SystemJudge<S, M extends Envelope, E> {
     state: S,
     messages: readonly M[],
   ): JudgedStep<S, M, E> {
-    const before = this.sources.get(actor)!.local;
+    const before = this.locals.get(actor)!;
     for (const message of messages) before.outbox.messages.push(message);
     const after = new LiveLocal(state, before.outbox);
     const step = {
@@ -130,77 +105,56 @@ export class SystemJudge<S, M extends Envelope, E> {
     for (const observer of this.system.observers ?? []) {
       const label = observer.label(step);
       if (label === undefined) continue;
-      const { state: record, outbox } = this.sources.get(observer.name)!.local;
+      const { state: record, outbox } = this.locals.get(observer.name)!;
       const next = observer.observe(record, label) as S;
       if (next !== record) this.update(observer.name, new LiveLocal(next, outbox));
     }
     return step;
   }
 
-  /** Adds what the current state, and the step that has led to it, violate and reach. */
+  /** Adds what the current state, and the step that has led to it, violate and reach. The first call has no step. */
   check(
     step: LocalStep<S, M, E> | undefined,
     violated: Violation[],
     reached: Set<{ readonly name: string }>,
   ): void {
-    const { properties } = this.system;
-    for (let index = 0; index < properties.length; index++) {
-      const property = properties[index]!;
-      const readers = this.clauseReaders[index]!;
+    const { properties, coverageGoals = [] } = this.system;
+    const isDue = (facts: readonly Fact<S, M>[]) => !step || facts.some(this.hasChanged);
+    for (const property of properties) {
       let facts = step && property.step?.(step);
-      for (let clause = 0; clause < readers.length; clause++)
-        if (readers[clause]!.isDue) facts ??= property.clauses![clause]!.check(...read(readers[clause]!));
+      for (const clause of property.clauses ?? [])
+        if (isDue(clause.facts)) facts ??= clause.check(...clause.facts.map(this.read));
       if (facts !== undefined)
         violated.push({ name: property.name, kind: property.kind, statement: property.statement, facts });
     }
-    for (const open of this.openGoals) {
-      const { goal, reader } = open;
-      const isReached = (reader?.isDue && goal.state!.holds(...read(reader))) || (step && goal.step?.(step));
-      if (!isReached) continue;
-      reached.add(goal);
-      this.openGoals = this.openGoals.filter((other) => other !== open);
-      for (const fact of reader?.facts ?? []) fact.readers = fact.readers.filter((other) => other !== reader);
+    for (const goal of coverageGoals) {
+      if (reached.has(goal)) continue;
+      const { state } = goal;
+      const isInState = state && isDue(state.facts) && state.holds(...state.facts.map(this.read));
+      if (isInState || (step && goal.step?.(step))) reached.add(goal);
     }
+    this.changed.clear();
   }
 
-  private addReader(facts: readonly Fact<S, M>[]): Reader<S, M> {
-    const reader = {
-      facts: facts.map((fact) => this.facts.getOrInsertComputed(fact, this.addFact)),
-      isDue: true,
-    };
-    for (const { readers } of reader.facts) readers.push(reader);
-    return reader;
-  }
+  private readonly hasChanged = (fact: Fact<S, M>): boolean => this.changed.has(fact);
 
-  private readonly addFact = (fact: Fact<S, M>): FactValue<S, M> => {
-    const views = fact.of.map((name) => fact.view(this.sources.get(name)!.local, name));
-    const known = { fact, views, value: undefined, readers: [] };
-    for (const name of fact.of) this.sources.get(name)!.facts.push(known);
-    return known;
+  private readonly read = (fact: Fact<S, M>): unknown => {
+    const views = this.viewsByFact.getOrInsertComputed(fact, () =>
+      fact.of.map((name) => fact.view(this.locals.get(name)!, name)),
+    );
+    return fact.combine([...views]);
   };
 
   private update(name: string, local: LiveLocal<S, M>): void {
-    const source = this.sources.get(name)!;
-    source.local = local;
-    for (const known of source.facts) {
-      const { fact, views, readers } = known;
-      if (readers.length === 0) continue;
+    this.locals.set(name, local);
+    for (const [fact, views] of this.viewsByFact) {
       const index = fact.of.indexOf(name);
+      if (index === -1) continue;
       const view = fact.view(local, name);
       // The views of servers are the same objects for as long as nothing changes. An equal copy would only cost time.
       if (view === views[index]) continue;
       views[index] = view;
-      known.value = undefined;
-      for (const reader of readers) reader.isDue = true;
+      this.changed.add(fact);
     }
   }
-}
-
-/** Returns the current values of a reader's facts. */
-function read<S, M>(reader: Reader<S, M>): unknown[] {
-  reader.isDue = false;
-  return reader.facts.map((known) => {
-    known.value ??= { combined: known.fact.combine([...known.views]) };
-    return known.value.combined;
-  });
 }
