@@ -7,10 +7,11 @@ import { availableParallelism } from 'node:os';
 import { Worker } from 'node:worker_threads';
 import type { Progress, Report } from '../../model-check/index.ts';
 import { resolveWorkerScript } from '../workers/file.ts';
+import type { SuiteEntry } from './entry.ts';
 import type { StatementVerdict } from './statement.ts';
-import { type SuiteTask, TaskQueue } from './task-queue.ts';
 
-export type { SuiteTask };
+/** One unit of work for a worker: an entry to check, or the name of a statement to check. */
+export type SuiteTask = SuiteEntry | { readonly statement: string };
 
 /**
  * A message from a worker about its current task. Any number of `progress` messages are followed by one final
@@ -23,9 +24,8 @@ export type SuiteWorkerMessage =
   | { readonly kind: 'error'; readonly message: string };
 
 /**
- * Runs tasks on worker threads, with at most one thread for each core. Tasks start roughly in the given order
- * (see `TaskQueue`), and may finish in any order. If the signal aborts, the workers are terminated and the function returns
- * normally.
+ * Runs tasks on worker threads, with at most one thread for each core. Tasks start in the given order, and may
+ * finish in any order. If the signal aborts, the workers are terminated and the function returns normally.
  *
  * @param onMessage is called for each message of a worker, as soon as the message arrives
  */
@@ -34,10 +34,10 @@ export async function runSuiteTasks<T extends SuiteTask>(
   signal: AbortSignal,
   onMessage: (task: T, message: SuiteWorkerMessage) => void,
 ): Promise<void> {
-  const queue = new TaskQueue(tasks);
+  const waiting = [...tasks];
   const threadCount = Math.max(1, Math.min(availableParallelism(), tasks.length));
   await Promise.all(
-    Array.from({ length: threadCount }, (_, index) => runWorker(() => queue.take(index), signal, onMessage)),
+    Array.from({ length: threadCount }, () => runWorker(() => waiting.shift(), signal, onMessage)),
   );
 }
 
