@@ -1,6 +1,7 @@
 /** Lets the work that handlers leave for later happen now, without replacing a global of the user's process. */
 import { AsyncLocalStorage, createHook } from 'node:async_hooks';
 import { MessageChannel } from 'node:worker_threads';
+import { RUN_WITH_TIMERS } from '../../model-check/internal.ts';
 import type { AnySystem } from '../systems/registry.ts';
 
 /** Each turn of the event loop follows one more link in a chain of timers. */
@@ -16,7 +17,10 @@ interface Timer extends NodeJS.Timeout {
 export function withTimersInReview(system: AnySystem): AnySystem {
   const { reviewExploration: review } = system;
   if (!review) return system;
-  return { ...system, reviewExploration: (explored) => review({ ...explored, runWithTimers }) };
+  return {
+    ...system,
+    reviewExploration: (explored) => review({ ...explored, [RUN_WITH_TIMERS]: runWithTimers }),
+  };
 }
 
 /** Runs a task, and waits for its callbacks. The task's own timers fire early, and all other timers are left alone. */

@@ -103,3 +103,19 @@ test('a pure design in a test file needs no fresh realm', async () => {
   );
   expect(covers.join()).not.toContain('not checked');
 });
+
+test('the review of a design from another release gets the runner of timers under the key that it knows', async () => {
+  const { actor, always, system } = protocol();
+  const job = actor('job', { state: { runs: 0 } });
+  const design = system('job', {
+    actors: [job],
+    properties: [always('idle', [job], ({ runs }) => runs === 0)],
+  });
+  const fired = vi.fn();
+  const reviewExploration = async (explored: object) => {
+    await Reflect.get(explored, Symbol.for('synod.trialRunner'))(() => setTimeout(fired, HOUR_MS));
+    return { covers: [], warnings: [] };
+  };
+  await assertHolds({ ...design, reviewExploration });
+  expect(fired).toHaveBeenCalled();
+});

@@ -12,6 +12,12 @@ import type { Subject } from './samples.ts';
 /** The length of the longest chain of promises whose end is awaited. */
 const MAX_PROMISE_TURNS = 32;
 
+/**
+ * The key of a function that runs a task, and resolves when the work that the task has left to the host's timers is done.
+ * A design may come from another copy of this package, which `Symbol.for` gives the same key.
+ */
+export const RUN_WITH_TIMERS: symbol = Symbol.for('synod.trialRunner');
+
 /** @throws SystemError for the first mistake */
 export async function tryHandlers(subject: Subject): Promise<void> {
   await refuseDeferredWork(subject);
@@ -37,7 +43,8 @@ async function refuseDeferredWork({ handlerTrials, explored }: Subject): Promise
     for (const trial of handlerTrials) repeat(trial, (call) => watchEffects(trial.place, call));
     running = undefined;
   };
-  await (explored.runWithTimers ? explored.runWithTimers(runTrials) : runTrials());
+  const runWithTimers = Reflect.get(explored, RUN_WITH_TIMERS);
+  await (runWithTimers ? runWithTimers(runTrials) : runTrials());
   for (let turn = 0; turn < MAX_PROMISE_TURNS; turn++) await undefined;
   if (mistake !== undefined)
     throw new SystemError(
