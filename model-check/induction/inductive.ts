@@ -6,7 +6,7 @@
  * of values to try for it.
  */
 
-import { wrapWithProperties } from '../gateway/wrap-system.ts';
+import { toPlainSystem, wrapWithProperties } from '../gateway/wrap-system.ts';
 import { type Conjunct, createConjuncts } from '../graph/conjuncts.ts';
 import { type GlobalState, Graph } from '../graph/graph.ts';
 import { getOwn } from '../json/get-own.ts';
@@ -70,17 +70,13 @@ export function inductive<S, M extends Envelope, E>(
   locals: Readonly<Record<string, readonly Local<S, M>[]>>,
   invariant: readonly Property<S, M, E>[],
 ): Induction<S, M, E> {
-  const aboutSeveralActors = [...invariant, ...declaredSystem.properties].find(
-    ({ globalStep }) => globalStep,
-  );
+  const properties = [...invariant, ...toPlainSystem(declaredSystem).properties];
+  const aboutSeveralActors = properties.find(({ globalStep }) => globalStep);
   if (aboutSeveralActors)
     throw new SystemError(
       `${aboutSeveralActors.name} is about the steps of several actors, which inductive() cannot check`,
     );
-  const { gateway, system } = wrapWithProperties(declaredSystem, [
-    ...invariant,
-    ...declaredSystem.properties,
-  ]);
+  const { gateway, system } = wrapWithProperties(declaredSystem, properties);
   const conjuncts = system.properties.slice(0, invariant.length);
   const { name, restricted } = system;
   if (restricted !== undefined)

@@ -2,7 +2,7 @@
 import { readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
-import { design, simulate } from '../../model-check/index.ts';
+import { design, inductive, simulate } from '../../model-check/index.ts';
 import { logRoles } from '../../spec/index.ts';
 import {
   assertFixed,
@@ -228,6 +228,14 @@ test.each([
 ])('a system with the unknown field in %o is refused', async (fields, message) => {
   const system: Any = { ...paxos({ acceptors: 1 }), ...fields };
   for (const run of [check, simulate, assertHolds]) await expect(run(system)).rejects.toThrow(message);
+});
+
+test('a misspelt list of properties is named before it is missed', async () => {
+  const { properties, ...system }: Any = paxos({ acceptors: 1 });
+  expect(() => inductive({ ...system, propertes: properties }, {}, [])).toThrow('unknown field "propertes"');
+  await expect(assertHolds({ ...system, properties: [], invariants: properties })).rejects.toThrow(
+    'unknown field "invariants"',
+  );
 });
 
 test('assertFixed replays the run of a system, but refuses what a check refuses', async () => {
