@@ -1,4 +1,5 @@
-import { readFileSync } from 'node:fs';
+import { execFileSync } from 'node:child_process';
+import { globSync, mkdtempSync, readFileSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { expect, test } from 'vitest';
@@ -37,4 +38,20 @@ test('the bundle has the licences of its libraries, also if paths have backslash
   const file = join(root, 'node_modules/zod/index.js').replaceAll('/', '\\');
   imitateBackslashes();
   expect(collectLicences([file])).toMatch(licenceOfZod);
+});
+
+test('the compile cache keeps the functions of the checker, and a later check accepts it', () => {
+  const folder = mkdtempSync(join(tmpdir(), 'compile-cache-'));
+  const env = { PATH: process.env['PATH'], TMPDIR: folder, TEMP: folder };
+  const findLargestFileAfter = (...args: string[]) => {
+    execFileSync(process.execPath, [join(built, 'dist/cli/main.js'), ...args], { env });
+    const files = globSync('*/*/*', { cwd: folder }).map((file) => statSync(join(folder, file)));
+    const { size, mtimeMs } = files.sort((first, second) => second.size - first.size)[0]!;
+    return { size, mtimeMs };
+  };
+  const first = findLargestFileAfter('--version');
+  // Without the functions, the cache is less than half as large as the source.
+  const [checker] = globSync('dist/cli/checker-*.js', { cwd: built });
+  expect(first.size).toBeGreaterThan(statSync(join(built, checker!)).size);
+  expect(findLargestFileAfter('check', join(built, 'examples/protocols/lock.ts'), '--quiet')).toEqual(first);
 });
