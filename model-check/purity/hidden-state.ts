@@ -138,8 +138,10 @@ function listBuiltIns(): Set<unknown> {
   const add = (value: unknown, depth: number): void => {
     builtIns.add(value);
     if (depth === 0 || Object(value) !== value) return;
-    for (const { value: member, enumerable } of Object.values(Object.getOwnPropertyDescriptors(value)))
-      if (enumerable && typeof member === 'function') add(member, depth - 1);
+    for (const key of Object.keys(value as object)) {
+      const member: unknown = Object.getOwnPropertyDescriptor(value, key)!.value;
+      if (typeof member === 'function') add(member, depth - 1);
+    }
   };
   for (const name of names) add(getNodeModule(name), /* depth */ 2);
   for (const { owner } of listHostFunctions()) builtIns.add(owner);

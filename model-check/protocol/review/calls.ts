@@ -2,8 +2,8 @@
  * Repeats a sampled call of a user's function. Most diagnoses follow one rule: a function depends on something if
  * varying that in its arguments changes the outcomes of a call.
  */
-import { copyJson } from '../../json/draft.ts';
 import { hashOfJson } from '../../json/equality.ts';
+import { copyFromTemplate } from '../../json/template.ts';
 import type { LocalStep } from '../../system/system.ts';
 import { forEachAlternative } from '../parts/choices.ts';
 import type { Reader } from '../parts/claims.ts';
@@ -18,12 +18,20 @@ export interface Trial {
   readonly of: readonly string[];
   readonly states: readonly unknown[];
   /** The received message, or the gathered messages. */
-  readonly messages?: readonly AnyMessage[];
+  readonly messages?: readonly AnyMessage[] | undefined;
   /** The function of a claim that the trial calls. */
-  readonly reader?: Reader;
+  readonly reader?: Reader | undefined;
   /** The step that fairness is asked about. Only an actor's own steps and actions have one. */
-  readonly step?: LocalStep<Any, Any, Any>;
+  readonly step?: LocalStep<Any, Any, Any> | undefined;
   run(call: Call): unknown;
+}
+
+/** A trial that has returned on plain copies of its arguments. */
+export interface Sample extends Trial {
+  /** The result of `hashOutcomes` without a variation. */
+  readonly outcomes: readonly unknown[];
+  /** Whether a state or a sent message has had an undefined field afterwards. */
+  readonly leavesUndefined: boolean;
 }
 
 /** The arguments of one call, which a diagnosis may change or replace. */
@@ -42,8 +50,8 @@ export interface Call {
 export function prepareCall({ states, messages = [] }: Pick<Trial, 'states' | 'messages'>): Call {
   const sent: Call['sent'] = [];
   return {
-    states: copyJson(states as Any[]),
-    messages: copyJson(messages),
+    states: states.map(copyFromTemplate),
+    messages: messages.map(copyFromTemplate),
     send: (to, message) => void sent.push([to, message]),
     sent,
   };
@@ -81,9 +89,33 @@ export function repeat<T>(trial: Trial, vary?: Variation, describe?: (call: Call
   });
 }
 
-/** Texts of the outcomes would take longer to build than all the calls take. */
-export const hashOutcome = ({ states, sent }: Call, result: unknown): number =>
-  hashOfJson([states, sent, result ?? null]);
+/** Returns null if the outcome is no value. Texts of the outcomes would take longer to build than all the calls take. */
+export function hashOutcome({ states, sent }: Call, result: unknown): number | null {
+  try {
+    return hashOfJson([states, sent, result ?? null]);
+  } catch {
+    return null;
+  }
+}
 
 /** Returns a hash for each alternative, of the changed states, the sent messages and the result. */
 export const hashOutcomes = (trial: Trial, vary?: Variation) => repeat(trial, vary, hashOutcome);
+
+export function takeSample(trial: Trial): Sample {
+  let leavesUndefined = false;
+  const outcomes = repeat(trial, undefined, (call, result) => {
+    const hash = hashOutcome(call, result);
+    // An outcome that is no value may contain itself.
+    leavesUndefined ||= hash === null || hasUndefined(call.states) || hasUndefined(call.sent);
+    return hash;
+  });
+  const { place, of, states, messages, reader, step, run } = trial;
+  return { place, of, states, messages, reader, step, run, outcomes, leavesUndefined };
+}
+
+function hasUndefined(value: unknown): boolean {
+  if (typeof value !== 'object' || value === null) return value === undefined;
+  if (Array.isArray(value)) return value.some(hasUndefined);
+  for (const key in value) if (hasUndefined(value[key as keyof object])) return true;
+  return false;
+}

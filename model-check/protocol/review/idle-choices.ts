@@ -4,7 +4,7 @@ import { canonical, deepFreeze } from '../../json/canonical.ts';
 import { isSameJson } from '../../json/equality.ts';
 import type { Warning } from '../../system/warning.ts';
 import { type Choice, forEachAlternative, runAlternative, runWithIndexes } from '../parts/choices.ts';
-import { type Call, prepareCall, type Trial } from './calls.ts';
+import { type Call, prepareCall, type Sample, type Trial } from './calls.ts';
 import type { Subject } from './samples.ts';
 
 /**
@@ -43,7 +43,8 @@ export function findDiscardedEffects({ handlerTrials }: Subject): Warning[] {
 }
 
 /** Returns whether a handler has an effect, and its first call of `choose` then has no option. */
-function discardsEffect(trial: Trial): boolean {
+function discardsEffect(trial: Sample): boolean {
+  if (trial.outcomes.length > 0) return false;
   const call = prepareCall(trial);
   let hadOption = false;
   const noteCall = () => {

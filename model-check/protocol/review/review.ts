@@ -8,6 +8,7 @@ import type { ProtocolParts } from '../parts/parts.ts';
 import { describeExploration } from '../parts/scope.ts';
 import { describeOmittedCrashes, findDisabledCrashes, findIdleCrashHandlers } from './crash-handlers.ts';
 import { findMisspeltFields } from './field-use.ts';
+import { findUsesOfIdentity } from './identity.ts';
 import { findDiscardedEffects, findForcedChoices } from './idle-choices.ts';
 import { findIdleParts, findUnusableParts, listIdleRules } from './idle-parts.ts';
 import { findMisspeltValues } from './misspelt-values.ts';
@@ -17,8 +18,8 @@ import { type Search, type Subject, sampleCalls } from './samples.ts';
 import { findLostEffects } from './source-text.ts';
 import { tryHandlers } from './trials.ts';
 import { findTrivialClaims } from './trivial-claims.ts';
+import { findUsesOfUndefined } from './undefined-fields.ts';
 import { findUnlistedActors } from './unlisted-actors.ts';
-import { findObjectAssumptions } from './value-semantics.ts';
 
 type Diagnosis = (subject: Subject) => Warning[];
 
@@ -27,7 +28,8 @@ const DIAGNOSES: readonly Diagnosis[] = [
   findLostEffects,
   findUnusableParts,
   findMisspeltFields,
-  findObjectAssumptions,
+  findUsesOfUndefined,
+  findUsesOfIdentity,
   findDiscardedEffects,
   findDisabledCrashes,
 ];

@@ -11,7 +11,7 @@ import { dispatch, listHandlerNames } from '../parts/handler-runner.ts';
 import { readOperations } from '../parts/linearizable.ts';
 import type { ProtocolParts } from '../parts/parts.ts';
 import type { Any, AnyMessage, View } from '../parts/types.ts';
-import { type Call, repeat, type Trial } from './calls.ts';
+import { type Call, type Sample, type Trial, takeSample } from './calls.ts';
 import { findFirstOrLoop } from './loops.ts';
 
 export interface Search extends Explored<Any, AnyMessage, Any> {
@@ -34,8 +34,8 @@ const CALLS_PER_CLAIM = 64;
 /** What a diagnosis examines: a protocol, its search, and the sampled calls of its handlers and of its claims. */
 export interface Subject extends ProtocolParts {
   readonly explored: Search;
-  readonly handlerTrials: readonly Trial[];
-  readonly claimTrials: readonly Trial[];
+  readonly handlerTrials: readonly Sample[];
+  readonly claimTrials: readonly Sample[];
 }
 
 export const sampleCalls = (parts: ProtocolParts, explored: Search): Subject => ({
@@ -46,21 +46,20 @@ export const sampleCalls = (parts: ProtocolParts, explored: Search): Subject => 
 });
 
 /** The sampled states need not occur together. Each loop costs a timeout, so the first ends the trials of its function. */
-function withoutLoops(trials: readonly Trial[]): Trial[] {
+function withoutLoops(trials: readonly Trial[]): Sample[] {
   const loopingPlaces = new Set<string>();
-  const returning = new Set<Trial>();
+  const returning = new Map<Trial, Sample>();
   const tryOne = (index: number): boolean => {
     const trial = trials[index]!;
     if (loopingPlaces.has(trial.place)) return false;
-    repeat(trial);
-    returning.add(trial);
+    returning.set(trial, takeSample(trial));
     return false;
   };
   for (let index = 0; index < trials.length; index++) {
     index = findFirstOrLoop(index, trials.length, tryOne);
     if (index < trials.length) loopingPlaces.add(trials[index]!.place);
   }
-  return [...returning];
+  return [...returning.values()];
 }
 
 /** A trial bypasses the gateway. A handler's runs are counted where `choose` is set up for them. */

@@ -1,7 +1,6 @@
 /**
- * Warns of functions that treat states as JavaScript objects, although the checker keeps only their JSON. A copy
- * has no identity, and no fields that are undefined. After the search, sampled calls are therefore repeated with
- * arguments in which one of these two things is restored. A different result shows that the function depends on it.
+ * Warns of functions that compare objects by identity, although the checker keeps only their values. The sampled calls
+ * are repeated with arguments in which equal objects are identical, and a different result shows such a comparison.
  */
 import { addField, deepFreeze } from '../../json/canonical.ts';
 import { isCollection } from '../../json/collections.ts';
@@ -9,83 +8,26 @@ import { isSameJson } from '../../json/equality.ts';
 import type { Warning } from '../../system/warning.ts';
 import { Interner } from '../../tables/interner.ts';
 import type { Any } from '../parts/types.ts';
-import { type Call, hashOutcome, hashOutcomes, prepareCall, repeat, type Trial } from './calls.ts';
+import { type Call, hashOutcomes, prepareCall, type Sample, type Trial } from './calls.ts';
 import type { Subject } from './samples.ts';
 
-const SAMPLED_INITIAL_STATES = 64;
-
-/** The names of the fields that are undefined somewhere, keyed by the path of their object. */
-type UndefinedFields = Map<string, Set<string>>;
-
-/** A trial, with its outcomes on plain copies. */
-interface PlainTrial {
-  readonly trial: Trial;
-  readonly plain: readonly unknown[];
-}
-
-export function findObjectAssumptions({ actors, handlerTrials, claimTrials }: Subject): Warning[] {
-  // A field may be undefined in an initial state, after a handler, or in a sent message.
-  const undefinedFields: UndefinedFields = new Map();
-  const collect = (object: Any, path: string) => {
-    for (const field in object)
-      if (object[field] === undefined) undefinedFields.getOrInsert(path, new Set()).add(field);
-  };
-  for (const { name, initials = [] } of actors)
-    for (const initial of initials.slice(0, SAMPLED_INITIAL_STATES)) forEachObject(initial, name, collect);
-  const handlers = handlerTrials.map((trial) => {
-    const plain = repeat(trial, undefined, (call, result) => {
-      const messages = call.sent.map(([, message]) => message);
-      forEachArgumentObject(trial, { states: call.states, messages }, collect);
-      return hashOutcome(call, result);
-    });
-    return { trial, plain };
-  });
-  const claims = claimTrials.map((trial) => ({ trial, plain: hashOutcomes(trial) }));
+export function findUsesOfIdentity({ actors, handlerTrials, claimTrials }: Subject): Warning[] {
   const constants = new Map(actors.map(({ name, initial }) => [name, listConstants(initial)]));
   return [
-    ...[...handlers, ...claims].flatMap((tried) => findUseOfUndefined(tried, undefinedFields)),
     // A handler may pick an element of a list, and then correctly find that very element again by its identity.
-    ...handlers.flatMap((tried) => findUseOfIdentity(tried, /* sharesSiblings */ false)),
-    ...claims.flatMap((tried) => findUseOfIdentity(tried, /* sharesSiblings */ true)),
+    ...handlerTrials.flatMap((trial) => findUseOfIdentity(trial, /* sharesSiblings */ false)),
+    ...claimTrials.flatMap((trial) => findUseOfIdentity(trial, /* sharesSiblings */ true)),
     ...[...handlerTrials, ...claimTrials].flatMap((trial) => findUseOfConstants(trial, constants)),
   ];
 }
 
-function findUseOfUndefined({ trial, plain }: PlainTrial, undefinedFields: UndefinedFields): Warning[] {
-  if (undefinedFields.size === 0) return [];
-  const dependsOn = (fields: UndefinedFields) =>
-    !isSameJson(
-      plain,
-      hashOutcomes(trial, (call) => restoreUndefined(trial, call, fields)),
-    );
-  if (!dependsOn(undefinedFields)) return [];
-  // Name the objects that make a difference on their own, or else all of them.
-  const causes = [...undefinedFields].filter((entry) => dependsOn(new Map([entry])));
-  const names = (causes.length > 0 ? causes : [...undefinedFields]).flatMap(([path, fields]) =>
-    [...fields].map((field) => `${path}.${field}`),
-  );
-  return [
-    {
-      name: 'undefined-field',
-      text: `${trial.place} depends on a field that is present but undefined (${names.join(', ')}), although the checker removes such fields; use null or delete`,
-    },
-  ];
-}
-
-function restoreUndefined(trial: Trial, call: Call, undefinedFields: UndefinedFields): void {
-  forEachArgumentObject(trial, call, (object, path) => {
-    for (const field of undefinedFields.get(path) ?? [])
-      if (!Object.hasOwn(object, field)) addField(object, field, undefined);
-  });
-}
-
-function findUseOfIdentity({ trial, plain }: PlainTrial, sharesSiblings: boolean): Warning[] {
+function findUseOfIdentity(trial: Sample, sharesSiblings: boolean): Warning[] {
   const shared = prepareCall(trial);
   if (!shareEqualObjects(shared, sharesSiblings)) return [];
   const withShared = hashOutcomes(trial, ({ states, messages }) =>
     takeFrozenParts([states, messages], [shared.states, shared.messages]),
   );
-  return warnOfIdentity(trial, plain, withShared);
+  return warnOfIdentity(trial, trial.outcomes, withShared);
 }
 
 /**
@@ -188,26 +130,4 @@ function takeFrozenParts(copy: Any, original: Any): void {
     if (Object.isFrozen(part)) addField(copy, key, part);
     else takeFrozenParts(copy[key], part);
   }
-}
-
-type ObjectVisitor = (object: Any, path: string) => void;
-
-function forEachArgumentObject(
-  { of }: Trial,
-  { states, messages }: Pick<Call, 'states' | 'messages'>,
-  visit: ObjectVisitor,
-): void {
-  for (const [position, state] of states.entries()) forEachObject(state, of[position]!, visit);
-  for (const message of messages) forEachObject(message, `<${message.type} message>`, visit);
-}
-
-/** Visits the objects in a value. In their paths, `[]` stands for any element of a list. */
-function forEachObject(value: Any, path: string, visit: ObjectVisitor): void {
-  if (typeof value !== 'object' || value === null) return;
-  if (Array.isArray(value)) {
-    for (const element of value) forEachObject(element, `${path}[]`, visit);
-    return;
-  }
-  visit(value, path);
-  for (const field in value) forEachObject(value[field], `${path}.${field}`, visit);
 }
