@@ -70,11 +70,16 @@ export function assertSurvivesCopy(state: object, path: string[] = []): void {
   }
 }
 
-/** Listing the values of a list is much faster than listing its keys. */
+/** Returns whether a value is a list without named fields. Listing its values is much faster than listing its keys. */
+export const isPlainList = (value: unknown): value is unknown[] =>
+  Array.isArray(value) &&
+  Object.getPrototypeOf(value) === Array.prototype &&
+  Object.values(value).length === value.length;
+
 function isListOfScalars(value: object): boolean {
-  if (!Array.isArray(value) || Object.getPrototypeOf(value) !== Array.prototype) return false;
-  const values = Object.values(value);
-  return values.length === value.length && values.every((element) => typeof element !== 'object');
+  if (!Array.isArray(value)) return false;
+  for (let index = 0; index < value.length; index++) if (typeof value[index] === 'object') return false;
+  return isPlainList(value);
 }
 
 function refuse(path: readonly string[], problem: string): never {

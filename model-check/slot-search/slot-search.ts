@@ -13,6 +13,7 @@ import { EvenSample } from './even-sample.ts';
 import { wouldTablesPay } from './hand-over.ts';
 import { SlotClaims } from './slot-claims.ts';
 import { SlotSpace, UnsuitedToSlots } from './slot-space.ts';
+import { SuccessorFilter } from './successor-filter.ts';
 import type { AnySystem, Handler } from './translation.ts';
 
 /** The hidden state is compared whenever the number of expanded states has grown by this factor. */
@@ -39,7 +40,7 @@ export class SlotSearch<S, M extends Envelope, E> extends BreadthFirstSearch<S, 
   private readonly declared: AnySystem;
   /** The state that is being expanded or checked. */
   private readonly vector: Int32Array;
-  private successorRecord = new Int32Array(0);
+  private successors = new SuccessorFilter(this.layout, this.queue.recordWords);
   /** The number of transitions of each handler. */
   private readonly firings: number[];
   /** For each field, 1 for each value that a notable state has. */
@@ -74,7 +75,7 @@ export class SlotSearch<S, M extends Envelope, E> extends BreadthFirstSearch<S, 
   }
 
   override get bytes(): number {
-    return super.bytes + this.space.tries.bytes;
+    return super.bytes + this.space.tries.bytes + this.successors.bytes;
   }
 
   override get firingCounts(): ReadonlyMap<string, number> {
@@ -93,13 +94,15 @@ export class SlotSearch<S, M extends Envelope, E> extends BreadthFirstSearch<S, 
     this.sampledStates = new EvenSample(MAX_SAMPLED_STATES);
     space.witnesses.clear();
     this.currentRecord = new Int32Array(this.queue.recordWords);
-    this.successorRecord = this.currentRecord.slice();
+    this.successors = new SuccessorFilter(layout, this.queue.recordWords);
     this.explainingFailures(() => {
       for (const states of space.initials) {
         vector.set(space.encode(states, /* crashCount */ 0));
         if (!layout.widenToFit(vector)) this.widenRecords();
-        layout.pack(vector, this.successorRecord, 0);
-        if (this.states.add(this.successorRecord)) this.addNewState();
+        layout.pack(vector, this.successors.record, 0);
+        if (!this.states.add(this.successors.record)) continue;
+        this.addNewState();
+        if (vector.some((id, field) => this.notedValues[field]!.get(id) === 0)) this.note(vector);
       }
     });
     this.closeInitialLevel();
@@ -148,45 +151,42 @@ export class SlotSearch<S, M extends Envelope, E> extends BreadthFirstSearch<S, 
     claims.checkSteps(vector, this.depth);
     if (steps.length === 0) this.addDeadEnds(1);
 
-    const { data } = steps;
-    for (let step = 0; step < steps.length; step = data[step + 1]!) {
-      const end = data[step + 1]!;
+    const { data, length } = steps;
+    for (let step = 0; step < length;) {
+      const successor = this.successors.offer(data, step, vector, this.currentRecord);
+      if (successor === 'too wide') {
+        this.widenRecords();
+        continue;
+      }
       this.transitions += 1;
       if (this.firings[data[step]!]!++ === 0) this.note(vector);
-      if (!this.states.add(this.packSuccessor(step))) continue;
-      swapChanges(data, step + 2, end, vector);
-      this.addNewState();
-      swapChanges(data, step + 2, end, vector);
+      if (successor === 'packed' && this.states.add(this.successors.record)) this.addSuccessor(step);
+      step = data[step + 1]!;
     }
   }
 
-  private packSuccessor(step: number): Int32Array {
-    const { layout, vector } = this;
+  private addSuccessor(step: number): void {
+    const { vector, notedValues } = this;
     const { data } = this.space.steps;
     const end = data[step + 1]!;
-    for (let word = step + 2; word < end; word += 2) layout.widen(data[word]!, data[word + 1]!);
-    if (layout.overflows) this.widenRecords();
-    const { currentRecord, successorRecord } = this;
-    for (let word = 0; word < layout.words; word++) successorRecord[word] = currentRecord[word]!;
-    for (let word = step + 2; word < end; word += 2)
-      layout.flip(data[word]!, vector[data[word]!]! ^ data[word + 1]!, successorRecord, 0);
-    return successorRecord;
+    swapChanges(data, step + 2, end, vector);
+    this.addNewState();
+    for (let change = step + 2; change < end; change += 2)
+      if (notedValues[data[change]!]!.get(vector[data[change]!]!) === 0) this.note(vector);
+    swapChanges(data, step + 2, end, vector);
   }
 
   private widenRecords(): void {
     this.widenStates();
-    this.successorRecord = this.currentRecord.slice();
+    this.successors = new SuccessorFilter(this.layout, this.queue.recordWords);
     this.layout.pack(this.vector, this.currentRecord, 0);
   }
 
-  /** Adds the state that is in `vector` and in `successorRecord`. */
+  /** Adds the state that is in `vector` and in the record of `successors`. */
   private addNewState(): void {
-    const { vector, notedValues } = this;
-    this.addCandidates(this.successorRecord);
-    this.claims.checkState(vector, this.depth + 1);
-    this.sampledStates.offer(vector);
-    for (let field = 0; field < vector.length; field++)
-      if (notedValues[field]!.get(vector[field]!) === 0) this.note(vector);
+    this.addCandidates(this.successors.record);
+    this.claims.checkState(this.vector, this.depth + 1);
+    this.sampledStates.offer(this.vector);
   }
 
   private note(vector: Int32Array): void {

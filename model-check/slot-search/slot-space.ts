@@ -5,6 +5,7 @@ import { canonical } from '../json/canonical.ts';
 import { copyJson } from '../json/draft.ts';
 import { isSameJson } from '../json/equality.ts';
 import { freezeLike } from '../json/sharing.ts';
+import { listsWholeStates } from '../protocol/parts/claims.ts';
 import type { Any } from '../protocol/parts/types.ts';
 import { type Reuse, ReuseRefuted } from '../purity/reuse.ts';
 import { mix } from '../slots/observation.ts';
@@ -116,24 +117,24 @@ export class SlotSpace {
   /** Appends the steps of the leaves that the tries have just reached. */
   private appendSteps(handler: number, vector: Int32Array, steps: IntArray): void {
     const { tries } = this;
-    const { leaves } = tries;
+    const { data: leaves, length } = tries.leaves;
     const { kind } = this.handlers[handler]!;
     const isCrash = kind === 'crash';
-    const crashField = this.width - 1;
     const first = steps.length;
-    const seen = kind === 'action' && leaves.length > MAX_SCANNED_WAYS ? new Set<string>() : undefined;
-    for (let index = 0; index < leaves.length; index++) {
-      const leaf = leaves.data[index]!;
+    const seen = length > MAX_SCANNED_WAYS && kind === 'action' ? new Set<string>() : undefined;
+    for (let index = 0; index < length; index++) {
+      const leaf = leaves[index]!;
       const result = tries.resultOf(leaf);
       // The verdict names the crashes that an empty `choose` rules out, which only the general search records.
       if (result === Result.sent || (isCrash && result === Result.hadNoOption)) throw new UnsuitedToSlots();
       if (!isCrash && !tries.hasWrites(leaf)) continue;
       const start = steps.pushPair(handler, 0);
       tries.appendChanges(leaf, vector, steps);
-      if (isCrash) steps.pushPair(crashField, vector[crashField]! + 1);
+      if (isCrash) steps.pushPair(this.width - 1, vector[this.width - 1]! + 1);
       steps.data[start + 1] = steps.length;
       const isIdle = steps.length === start + 2;
-      if (isIdle || (kind === 'action' && isRepeated(steps, first, start, seen))) steps.length = start;
+      if (isIdle || (kind === 'action' && (seen || start > first) && isRepeated(steps, first, start, seen)))
+        steps.length = start;
     }
   }
 
@@ -258,10 +259,13 @@ export class SlotSpace {
     test: (values: unknown[]) => boolean,
     comparesStates = false,
   ): Trie {
+    const place = `"${name}"`;
     const actors = findActors(
       this.system,
       facts.flatMap(({ of }) => of),
     );
+    if (facts.length === 1 && !comparesStates && listsWholeStates(facts[0]!))
+      return this.tries.add({ place, actors, isReadOnly: true, run: (states) => (test([states]) ? 1 : 0) });
     const readFacts = comparesStates ? [...facts, ...facts] : facts;
     const run = (states: unknown[]) => {
       const values = new Array<unknown>(readFacts.length);
@@ -270,13 +274,13 @@ export class SlotSpace {
         const views = new Array<unknown>(fact.of.length);
         for (let position = 0; position < views.length; position++)
           views[position] = fact.view({ state: states[argument++], sent: NOTHING_SENT }, fact.of[position]!);
-        for (const view of views) assertValueAroundProxies(view);
+        for (let position = 0; position < views.length; position++) assertValueAroundProxies(views[position]);
         values[index] = fact.combine(views);
       }
       return Number(test(values));
     };
     const allActors = comparesStates ? [...actors, ...actors.map((actor) => ~actor)] : actors;
-    return this.tries.add({ place: `"${name}"`, actors: allActors, isReadOnly: true, run });
+    return this.tries.add({ place, actors: allActors, isReadOnly: true, run });
   }
 }
 
@@ -303,8 +307,10 @@ function listChanges({ data, length }: IntArray, first: number): Set<string> {
 function isRepeated({ data }: IntArray, first: number, last: number, seen: Set<string> | undefined): boolean {
   const end = data[last + 1]!;
   if (seen) return seen.size === seen.add(data.subarray(last + 2, end).join()).size;
-  for (let step = first; step < last; step = data[step + 1]!) {
-    if (data[step + 1]! - step !== end - last) continue;
+  const lastId = data[end - 1]!;
+  for (let step = first, next = 0; step < last; step = next) {
+    next = data[step + 1]!;
+    if (data[next - 1] !== lastId || next - step !== end - last) continue;
     let word = 2;
     while (last + word < end && data[step + word] === data[last + word]) word++;
     if (last + word === end) return true;

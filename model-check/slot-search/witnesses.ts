@@ -5,6 +5,9 @@ import { EvenSample } from './even-sample.ts';
 const MAX_COURSES = 4096;
 const MAX_WITNESSES_PER_COURSE = 64;
 
+const createGroups = () => new Map<number, EvenSample>();
+const createGroup = () => new EvenSample(MAX_WITNESSES_PER_COURSE);
+
 /**
  * Keeps the *witnesses* of each function, which are the vectors in which its trie has lacked a run. They are grouped by
  * the course of that run, so that a rare branch is not lost among the many values that a common branch reads.
@@ -14,8 +17,8 @@ export class Witnesses {
 
   add({ routine }: Trie, course: number, vector: Int32Array): void {
     this.byPlace
-      .getOrInsertComputed(routine.place, () => new Map())
-      .getOrInsertComputed((course >>> 0) % MAX_COURSES, () => new EvenSample(MAX_WITNESSES_PER_COURSE))
+      .getOrInsertComputed(routine.place, createGroups)
+      .getOrInsertComputed((course >>> 0) % MAX_COURSES, createGroup)
       .offer(vector);
   }
 

@@ -19,7 +19,8 @@ interface Question {
 interface Change {
   readonly slot: Slot;
   readonly shiftCount: number;
-  readonly pushed: readonly unknown[];
+  /** The ids of the pushed elements. */
+  readonly pushed: readonly number[];
 }
 
 /** Asks for the length, which is -1 if the value is no list. */
@@ -30,8 +31,10 @@ export class ListFunctions {
   private readonly changes: Change[] = [];
   /** The number of a question, keyed by its field and by 1 plus its index. */
   private readonly questionNumbers = new PairTable();
-  /** Numbers the changes as lists of the field, the number of shifts, and the pushed elements. */
-  private readonly changeKeys = createStateInterner<readonly unknown[]>();
+  /** The number of a change that pushes nothing, keyed by its field and by its number of shifts. */
+  private readonly shiftNumbers = new PairTable();
+  /** The number of any other change, keyed by the change without its last push, and by the id of that element. */
+  private readonly pushNumbers = new PairTable();
   /** The id of the changed value, keyed by the number of a change and by the id of the old value. */
   private readonly results = new PairTable();
 
@@ -53,8 +56,20 @@ export class ListFunctions {
   }
 
   findChange(slot: Slot, shiftCount: number, pushed: readonly unknown[]): number {
-    const number = this.changeKeys.id([slot.field, shiftCount, ...pushed]);
-    this.changes[number] ??= { slot, shiftCount, pushed: this.changeKeys.values[number]!.slice(2) };
+    const { changes, shiftNumbers, pushNumbers } = this;
+    let number = shiftNumbers.get(slot.field, shiftCount);
+    if (number === -1) {
+      number = changes.push({ slot, shiftCount, pushed: [] }) - 1;
+      shiftNumbers.set(slot.field, shiftCount, number);
+    }
+    for (let index = 0; index < pushed.length; index++) {
+      const before = number;
+      const element = slot.lists.idOfElement(pushed[index]);
+      number = pushNumbers.get(before, element);
+      if (number !== -1) continue;
+      number = changes.push({ slot, shiftCount, pushed: [...changes[before]!.pushed, element] }) - 1;
+      pushNumbers.set(before, element, number);
+    }
     return number;
   }
 
@@ -63,8 +78,7 @@ export class ListFunctions {
     const known = this.results.get(number, id);
     if (known !== -1) return known;
     const { slot, shiftCount, pushed } = this.changes[number]!;
-    const list = slot.values.values[id] as readonly unknown[];
-    const result = slot.values.id([...list, ...pushed].slice(shiftCount), list);
+    const result = slot.lists.idOf([...slot.lists.tupleOf(id), ...pushed].slice(shiftCount));
     this.results.set(number, id, result);
     return result;
   }

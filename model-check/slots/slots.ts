@@ -3,8 +3,10 @@
  * are split down to *slots*: scalars, and parts whose keys or length vary. Each slot numbers its values, and has one
  * *field* of the vector.
  */
+
 import { addField, freezeWithFrozenParts, hasOwnKey, isPlainObject, sortedKeys } from '../json/canonical.ts';
 import { createStateInterner } from '../tables/interner.ts';
+import { SlotLists } from './slot-lists.ts';
 
 type Fields = Record<string, unknown>;
 
@@ -13,10 +15,18 @@ export type Part = Slot | Branch;
 export class Slot {
   readonly field: number;
   readonly values = createStateInterner<unknown>();
+  readonly lists = new SlotLists(this.values);
 
   constructor(field: number) {
     this.field = field;
   }
+}
+
+/** Returns whether a value has a part in which a function could notice the order of keys. */
+export function hasKeys(value: unknown): boolean {
+  if (!Array.isArray(value)) return typeof value === 'object' && value !== null;
+  for (let index = 0; index < value.length; index++) if (hasKeys(value[index])) return true;
+  return false;
 }
 
 /** A record that has had the same keys, or a list that has had the same length, in all states so far. */

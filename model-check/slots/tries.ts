@@ -10,8 +10,9 @@ import { PairTable } from '../containers/pair-table.ts';
 import { noteSystemCall } from '../gateway/call-count.ts';
 import { copyJson } from '../json/draft.ts';
 import type { Reuse } from '../purity/reuse.ts';
+import { createHandle, type Handle } from './handles.ts';
 import { ListFunctions } from './list-functions.ts';
-import { type Access, createHandle, FIRST_QUESTION, type Handle, mix, Observation } from './observation.ts';
+import { type Access, FIRST_QUESTION, mix, Observation } from './observation.ts';
 import { type Branch, listFields, ShapeChange, type Slots } from './slots.ts';
 
 /** What a run needs from the trie besides its arguments. */
@@ -41,6 +42,8 @@ export interface Trie extends Access {
   /** The node whose only branch leads to the root, and the `generation` to which it belongs. */
   start: number;
   generation: number;
+  /** The handle of each argument. */
+  handles: readonly Handle[];
   /**
    * The sum of the hashes of the runs that could have noticed the order of keys. If a trie and its twin have the same
    * sum, they have made the same runs, and so agree in every state that needs no further run.
@@ -57,8 +60,11 @@ const CHOICE = -2;
 const HEADER_WORDS = 3;
 /** The branches for larger ids are in a hash table. */
 const MAX_TABLE_BRANCHES = 32;
+/** Every look-up passes the root of its trie, and a root mostly gets a branch for each value of its slot. */
+const MAX_ROOT_BRANCHES = 4096;
 /** Tries that grow with the states are never used again. They are dropped at this size, and the useful ones regrow. */
 const MAX_WORDS = 1 << 23;
+const RECENT_LEAF_BITS = 14;
 const MAX_LEAVES_PER_CALL = 1_000_000;
 
 export class Tries {
@@ -71,16 +77,17 @@ export class Tries {
   private code = new IntArray();
   /** The branches that are in no table, keyed by node and by the id of the value. */
   private farBranches = new PairTable();
-  /** The leaves without writes, keyed by their result. */
-  private readonly plainLeaves = new Map<number, number>();
+  /** Leaves, indexed by their hash. Runs with the same effect share one, so that the leaves fit in the CPU's cache. */
+  private readonly recentLeaves = new Int32Array(1 << RECENT_LEAF_BITS);
   private generation = 1;
   private observation = new Observation(new ListFunctions());
   private handles = new Map<number, Handle>();
-  /** While a trie is followed: the vector, and the indexes of the options so far. */
+  /** While a trie is followed: the vector, and the index of the option at each depth. */
   private vector: Int32Array = new Int32Array(0);
+  private readonly options = [0];
   private readonly indexes: number[] = [];
   /** The number of options of each call of `choose` in the latest run that `indexes` does not cover. */
-  private optionCounts: number[] = [];
+  private readonly optionCounts = new IntArray();
   /** A hash of all calls of `choose` in the latest run. */
   private choicesHash = 1;
   private runningTrie: Trie | undefined;
@@ -97,14 +104,23 @@ export class Tries {
   }
 
   add(routine: Routine): Trie {
-    const { isReadOnly } = routine;
-    const access = { isReadOnly, isReversed: false, wholeLists: new Set(), proxies: 'all' } satisfies Access;
-    return { ...access, routine, start: 0, generation: 0, orderedRuns: 0 };
+    return {
+      isReadOnly: routine.isReadOnly,
+      comparesStates: routine.actors.some((actor) => actor < 0),
+      isReversed: false,
+      listModes: new Map(),
+      proxies: 'all',
+      routine,
+      start: 0,
+      generation: 0,
+      handles: [],
+      orderedRuns: 0,
+    };
   }
 
   /** Returns a trie whose routine gets its keys in reverse order, which must make no difference. */
-  addTwin({ routine, wholeLists }: Trie): Trie {
-    return { ...this.add(routine), isReversed: true, wholeLists };
+  addTwin({ routine, listModes }: Trie): Trie {
+    return Object.assign(this.add(routine), { isReversed: true, listModes });
   }
 
   /** Merges a branch of the slots, and forgets all that depends on the old shape. */
@@ -118,7 +134,7 @@ export class Tries {
   private clear(): void {
     this.code = new IntArray();
     this.farBranches = new PairTable();
-    this.plainLeaves.clear();
+    this.recentLeaves.fill(0);
     this.generation += 1;
   }
 
@@ -129,17 +145,18 @@ export class Tries {
    */
   follow(trie: Trie, vector: Int32Array): void {
     if (this.code.length > MAX_WORDS) this.clear();
-    if (trie.generation !== this.generation) {
-      trie.generation = this.generation;
-      trie.start = this.addNode(CHOICE, /* branchCount */ 1);
-      trie.proxies = 'all';
-      trie.orderedRuns = 0;
-    }
     this.vector = vector;
+    if (trie.generation !== this.generation) this.reset(trie);
     this.leaves.length = 0;
-    // An exception may have ended the previous call halfway.
-    if (this.indexes.length > 0) this.indexes.length = 0;
-    this.descend(trie, trie.start);
+    this.descend(trie, trie.start, /* depth */ 0);
+  }
+
+  private reset(trie: Trie): void {
+    trie.generation = this.generation;
+    trie.start = this.addNode(CHOICE, /* branchCount */ 1);
+    trie.handles = trie.routine.actors.map((actor) => this.handleOf(actor));
+    trie.proxies = 'all';
+    trie.orderedRuns = 0;
   }
 
   /** Follows the trie of a routine that neither chooses nor writes, and returns its result. */
@@ -159,20 +176,27 @@ export class Tries {
   /** Appends each field that a leaf changes in a vector, and the id of its new value. The fields ascend. */
   appendChanges(leaf: number, vector: Int32Array, changes: IntArray): void {
     const { data } = this.code;
-    for (let word = leaf + HEADER_WORDS; word < data[leaf + 1]!; word += 2) {
+    const end = data[leaf + 1]!;
+    for (let word = leaf + HEADER_WORDS; word < end; word += 2) {
       const field = data[word]!;
       const write = data[word + 1]!;
-      const id = write >= 0 ? write : this.observation.lists.apply(~write, vector[field]!);
-      if (id !== vector[field]) changes.pushPair(field, id);
+      const oldId = vector[field]!;
+      const id = write >= 0 ? write : this.observation.lists.apply(~write, oldId);
+      if (id !== oldId) changes.pushPair(field, id);
     }
   }
 
-  /** Follows every branch of a node of the kind `CHOICE`. This is the innermost loop of a search by slots. */
-  private descend(trie: Trie, choice: number): void {
-    const { vector, leaves, indexes } = this;
+  /**
+   * Follows every branch of a node of the kind `CHOICE`. This is the innermost loop of a search by slots.
+   *
+   * @param depth the number of calls of `choose` up to and including this node
+   */
+  private descend(trie: Trie, choice: number, depth: number): void {
+    const { vector, leaves } = this;
     let code = this.code.data;
     const optionCount = code[choice + 1]!;
     for (let option = 0; option < optionCount; option++) {
+      this.options[depth] = option;
       let node = choice;
       let key = option;
       let kind: number;
@@ -180,23 +204,19 @@ export class Tries {
         const child = key < code[node + 1]! ? code[code[node + 2]! + key]! : this.farBranches.get(node, key);
         if (child > 0) node = child;
         else {
-          if (choice !== trie.start) indexes.push(option);
-          node = this.learn(trie, node, key);
-          if (choice !== trie.start) indexes.pop();
+          node = this.learn(trie, node, key, depth);
           code = this.code.data;
         }
         kind = code[node]!;
         if (kind >= 0) key = vector[kind]!;
         else if (kind > FIRST_QUESTION) break;
-        else key = this.keyOf(kind);
+        else key = this.observation.lists.answer(FIRST_QUESTION - kind, vector);
       }
       if (kind === LEAF) {
         leaves.push(node);
         continue;
       }
-      if (choice !== trie.start) indexes.push(option);
-      this.descend(trie, node);
-      if (choice !== trie.start) indexes.pop();
+      this.descend(trie, node, depth + 1);
       code = this.code.data;
       if (leaves.length > MAX_LEAVES_PER_CALL) throw new RangeError('the step has too many alternatives');
     }
@@ -207,7 +227,10 @@ export class Tries {
   }
 
   /** Makes a run, and adds the reads that are not yet on its path. Runs need not read in the same order. */
-  private learn(trie: Trie, parent: number, parentKey: number): number {
+  private learn(trie: Trie, parent: number, parentKey: number, depth: number): number {
+    const { indexes } = this;
+    while (indexes.length > 0) indexes.pop();
+    for (let call = 1; call <= depth; call++) indexes.push(this.options[call]!);
     const result = this.observe(trie);
     if (!trie.isReversed) this.onRun?.(trie, this.observation.hashCourse(), this.vector);
     const { log, writes, hasSeenOrder } = this.observation;
@@ -222,12 +245,17 @@ export class Tries {
     for (let index = 0, call = 0; index < log.length; index++) {
       const kind = log.data[index]!;
       if (kind !== CHOICE && includes(path, kind)) continue;
-      node = this.link(node, key, this.addNode(kind, kind === CHOICE ? this.optionCounts[call++]! : 0));
+      node = this.link(
+        trie,
+        node,
+        key,
+        this.addNode(kind, kind === CHOICE ? this.optionCounts.data[call++]! : 0),
+      );
       first ||= node;
       path.push(kind);
       key = kind === CHOICE ? 0 : this.keyOf(kind);
     }
-    const leaf = this.link(node, key, this.addLeaf(result, writes));
+    const leaf = this.link(trie, node, key, this.addLeaf(result, writes));
     return first || leaf;
   }
 
@@ -247,7 +275,7 @@ export class Tries {
   private hasReadAllSlots(log: IntArray): boolean {
     const { fields } = this.slots;
     if (log.length < fields.length || this.vector.length > this.slots.width + 1) return false;
-    for (const field of fields) if (!includes(log, field)) return false;
+    for (let index = 0; index < fields.length; index++) if (!includes(log, fields[index]!)) return false;
     return true;
   }
 
@@ -275,32 +303,44 @@ export class Tries {
   }
 
   private addLeaf(result: number, { data, length }: IntArray): number {
-    const { code, plainLeaves } = this;
-    const known = length === 0 ? plainLeaves.get(result) : undefined;
-    if (known) return known;
-    const leaf = code.push(LEAF);
-    if (length === 0) plainLeaves.set(result, leaf);
-    code.push(leaf + HEADER_WORDS + length);
-    const start = code.push(result) + 1;
-    for (let index = 0; index < length; index += 2) {
-      let word = start + index;
-      code.put(word + 1, 0);
-      for (; word > start && code.data[word - 2]! > data[index]!; word -= 2)
-        code.data.copyWithin(word, word - 2, word);
-      code.data[word] = data[index]!;
-      code.data[word + 1] = data[index + 1]!;
+    const { code, recentLeaves } = this;
+    for (let index = 2; index < length; index += 2) {
+      const field = data[index]!;
+      const write = data[index + 1]!;
+      let word = index;
+      for (; word > 0 && data[word - 2]! > field; word -= 2) {
+        data[word] = data[word - 2]!;
+        data[word + 1] = data[word - 1]!;
+      }
+      data[word] = field;
+      data[word + 1] = write;
     }
+    let hash = mix(1, result);
+    for (let index = 0; index < length; index++) hash = mix(hash, data[index]!);
+    const entry = mix(hash, 0) >>> (32 - RECENT_LEAF_BITS);
+    const known = recentLeaves[entry]!;
+    let isSame =
+      known > 0 && this.resultOf(known) === result && code.data[known + 1] === known + HEADER_WORDS + length;
+    for (let index = 0; isSame && index < length; index++)
+      isSame = code.data[known + HEADER_WORDS + index] === data[index];
+    if (isSame) return known;
+    const leaf = code.pushPair(LEAF, code.length + HEADER_WORDS + length);
+    code.push(result);
+    for (let index = 0; index < length; index++) code.push(data[index]!);
+    recentLeaves[entry] = leaf;
     return leaf;
   }
 
-  private link(node: number, key: number, child: number): number {
+  private link({ start }: Trie, node: number, key: number, child: number): number {
     const { code } = this;
     const length = code.data[node + 1]!;
-    if (key >= length && key < MAX_TABLE_BRANCHES) {
+    const maxLength = node === code.data[start + HEADER_WORDS] ? MAX_ROOT_BRANCHES : MAX_TABLE_BRANCHES;
+    if (key >= length && key < maxLength) {
       const [oldTable, table] = [code.data[node + 2]!, code.length];
-      const newLength = Math.min(Math.max(key + 1, 2 * length), MAX_TABLE_BRANCHES);
+      const newLength = Math.min(Math.max(key + 1, 2 * length), maxLength);
       code.put(table + newLength - 1, 0);
-      code.data.copyWithin(table, oldTable, oldTable + length);
+      for (let branch = 0; branch < length; branch++)
+        code.data[table + branch] = code.data[oldTable + branch]!;
       code.data[node + 1] = newLength;
       code.data[node + 2] = table;
     }
@@ -335,25 +375,29 @@ export class Tries {
       if (!isOnlyCloning(used)) reuse.refuteForHostCall(trie.routine.place);
       // A proxy may have caused the exception, as it does in `structuredClone`.
       if (!observation.isAborted) trie.proxies = proxies === 'all' ? 'branches' : 'none';
+      // The function has kept a proxy from an earlier run, for example in a cache.
+      else if (!observation.hasFewerProxies) reuse.refute();
     }
   }
 
   private runOnce(trie: Trie): number {
     const { observation } = this;
-    const { routine, isReadOnly, isReversed } = trie;
+    const { routine, handles, isReadOnly, isReversed } = trie;
     const { actors } = routine;
     noteSystemCall();
     this.runningTrie = trie;
-    this.optionCounts = [];
+    this.optionCounts.length = 0;
     this.choicesHash = 1;
     observation.start(this.vector, trie);
     const states = new Array<unknown>(actors.length);
     for (let index = 0; index < actors.length; index++)
-      states[index] =
-        trie.proxies === 'none' ? this.readAll(actors[index]!, trie) : this.handleOf(actors[index]!).read();
+      states[index] = trie.proxies === 'none' ? this.readAll(actors[index]!, trie) : handles[index]!.read();
     const result = routine.run(states, this.context);
-    if (observation.isAborted || result < 0 || (isReadOnly && !isReversed)) return result;
-    for (let index = 0; index < actors.length; index++) this.handleOf(actors[index]!).collect(states[index]);
+    if (observation.isAborted || result < 0) return result;
+    if (isReadOnly && !isReversed)
+      for (let index = 0; index < observation.guardedCount; index++)
+        observation.guardedLists[index]!.assertUnchanged();
+    else for (let index = 0; index < actors.length; index++) handles[index]!.collect(states[index]);
     return result;
   }
 
@@ -369,16 +413,9 @@ export class Tries {
   };
 
   private handleOf(actor: number): Handle {
-    let handle = this.handles.get(actor);
-    if (!handle) {
-      handle = createHandle(
-        this.slots.roots[actor < 0 ? ~actor : actor]!,
-        this.observation,
-        this.offsetOf(actor),
-      );
-      this.handles.set(actor, handle);
-    }
-    return handle;
+    return this.handles.getOrInsertComputed(actor, () =>
+      createHandle(this.slots.roots[actor < 0 ? ~actor : actor]!, this.observation, this.offsetOf(actor)),
+    );
   }
 
   /** Returns an actor's state without any proxy, and counts all its slots as read. */

@@ -66,20 +66,28 @@ function createFact(views: readonly View[]): Fact<Any, Any, unknown[]> {
   const name = `the states of ${of.join(', ')}`;
   const [first] = views;
   // Most properties read one actor, and run in every state of that actor.
-  if (first && views.length === 1)
-    return {
-      name,
-      of,
-      view: first.pick ? ({ state }) => [readView(first, state)] : viewWholeState,
-      combine: (values) => values[0] as unknown[],
-    };
-  return {
-    name,
-    of,
-    view: ({ state }, actor) => viewsByActor.get(actor)?.map((view) => readView(view, state)),
-    combine: (valuesByActor) => positions.map(([actor, index]) => (valuesByActor[actor] as unknown[])[index]),
-  };
+  const fact: Fact<Any, Any, unknown[]> =
+    first && views.length === 1
+      ? {
+          name,
+          of,
+          view: first.pick ? ({ state }) => [readView(first, state)] : viewWholeState,
+          combine: (values) => values[0] as unknown[],
+        }
+      : {
+          name,
+          of,
+          view: ({ state }, actor) => viewsByActor.get(actor)?.map((view) => readView(view, state)),
+          combine: (byActor) => positions.map(([actor, index]) => (byActor[actor] as unknown[])[index]),
+        };
+  if (of.length === views.length && !views.some(({ pick }) => pick)) factsOfWholeStates.add(fact);
+  return fact;
 }
+
+const factsOfWholeStates = new WeakSet<object>();
+
+/** Returns whether the value of a fact is the list of its actors' states, so that its functions need not be called. */
+export const listsWholeStates = (fact: Fact<Any, Any>): boolean => factsOfWholeStates.has(fact);
 
 /** Facts that have the same function as their view share the table of that view. */
 const viewWholeState: Fact<Any, Any>['view'] = markAsOwn(({ state }) => [state]);
@@ -163,8 +171,9 @@ export function always<const Actors extends readonly View[]>(
   holds: StateTest<Actors>,
 ): ProtocolProperty {
   const reader = createReader('always', name, actors, holds);
+  const hasPicks = actors.some(({ pick }) => pick);
   const check = (values: unknown) => {
-    const result = reader.read(...toArguments(values));
+    const result = reader.read(...(hasPicks ? toArguments(values) : (values as unknown[])));
     return result === true ? undefined : explain(result, values);
   };
   const explain = (result: unknown, values: unknown) => {

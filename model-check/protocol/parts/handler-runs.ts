@@ -129,7 +129,7 @@ export class HandlerRuns {
       return sent.length === 0 ? NO_EFFECT : { ...NO_EFFECT, sent };
     };
     const { result, choice } = runWithIndexes(run, indexes, context.noteChoice, needsChoice);
-    if (Object(returned) === returned) {
+    if (returned !== undefined && Object(returned) === returned) {
       refusePromise(returned);
       // Only drafts can tell whether a returned object is a part of the arguments.
       runWithIndexes(

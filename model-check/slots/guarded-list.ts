@@ -1,0 +1,171 @@
+import { addField, sortedKeys } from '../json/canonical.ts';
+import { isCollection } from '../json/collections.ts';
+import { assertSurvivesCopy } from '../json/plain-data.ts';
+import type { Observation } from './observation.ts';
+import { asOwnKeys, createProxy, createTarget, trapAll } from './proxies.ts';
+import { isSameList, type SlotLists } from './slot-lists.ts';
+import type { Slot } from './slots.ts';
+
+type Fields = Record<string, unknown>;
+
+/** Functions such as `JSON.stringify` are slow on a proxy, so a run that lists keys more often is faster on copies. */
+const MAX_LISTINGS = 2;
+
+/** Stands for an element that is an object. */
+interface Guard {
+  readonly elementId: number;
+  readonly target: Fields;
+  readonly proxy: object;
+  /** The latest opening of the list in which it has stood. */
+  opening: number;
+  /** The guard for an equal element in the same list, which must not be identical. */
+  next: Guard | undefined;
+  isWritten: boolean;
+}
+
+/**
+ * Gives a run a writable list in which each object is replaced by a *guard*, which is a proxy that all runs share. A
+ * guard allows reads, and assignments to the element's own fields. Any other use aborts the run, and the function gets
+ * deep copies from then on. Unlike a copy, a guard also shows that a run has not looked at the order of its keys.
+ */
+export class GuardedList {
+  private readonly lists: SlotLists;
+  private readonly abort: () => false;
+  private readonly traps: ProxyHandler<object>;
+  /** Indexed by the id of the element. */
+  private readonly guards: (Guard | undefined)[] = [];
+  private readonly guardsByProxy = new Map<unknown, Guard>();
+  /** The assignments of the latest run. */
+  private readonly writes: { readonly guard: Guard; readonly key: string; readonly old: unknown }[] = [];
+  /** How often the latest run has listed the keys of a guard. */
+  private listings = 0;
+  private openings = 0;
+  /** The id of the list that was opened last, and what stands for its elements. */
+  private id = -1;
+  private opened: readonly unknown[] = [];
+  private lent: unknown[] = [];
+
+  constructor(slot: Slot, run: Observation) {
+    this.lists = slot.lists;
+    this.abort = () => run.abort(slot, 'copied');
+    this.traps = {
+      // The review names a write from a timer, so that write must not throw.
+      ...trapAll(() => !run.access || this.abort()),
+      ownKeys: (target) => {
+        if (++this.listings > MAX_LISTINGS) this.abort();
+        const keys = Object.getOwnPropertyNames(target);
+        if (Array.isArray(target)) return keys;
+        run.hasSeenOrder = true;
+        return run.access?.isReversed ? asOwnKeys(keys.reverse()) : keys;
+      },
+      set: (target, key, value, receiver) => {
+        if (!run.access) return true;
+        const guard = this.guardsByProxy.get(receiver);
+        const isField = typeof key === 'string' && Object.hasOwn(target, key) && !Array.isArray(target);
+        if (guard?.target !== target || !isField || run.access.isReadOnly) return this.abort();
+        this.writes.push({ guard, key, old: guard.target[key] });
+        guard.target[key] = value;
+        guard.isWritten = true;
+        return true;
+      },
+    };
+  }
+
+  open(id: number, list: readonly unknown[]): unknown[] {
+    this.listings = 0;
+    while (this.writes.length > 0) {
+      const { guard, key, old } = this.writes.pop()!;
+      guard.target[key] = old;
+      guard.isWritten = false;
+    }
+    if (id !== this.id) {
+      const opened = [...list];
+      this.openings += 1;
+      for (let index = 0; index < opened.length; index++)
+        if (typeof opened[index] === 'object' && opened[index] !== null)
+          opened[index] = this.findProxy(this.lists.tupleOf(id)[index]!);
+      this.id = id;
+      this.opened = opened;
+    }
+    this.lent = this.opened.slice();
+    return this.lent;
+  }
+
+  /** Aborts the run of a claim that has changed the list. The frozen list that it gets next refuses that change. */
+  assertUnchanged(): void {
+    if (!isSameList(this.lent, this.opened)) this.abort();
+  }
+
+  private findProxy(elementId: number): object {
+    const { guards } = this;
+    while (guards.length <= elementId) guards.push(undefined);
+    guards[elementId] ??= this.createGuard(elementId);
+    let guard = guards[elementId];
+    while (guard.opening === this.openings) {
+      guard.next ??= this.createGuard(elementId);
+      guard = guard.next;
+    }
+    guard.opening = this.openings;
+    return guard.proxy;
+  }
+
+  private createGuard(elementId: number): Guard {
+    const target = this.copy(this.lists.elements.values[elementId] as object);
+    const proxy = createProxy(target, this.traps);
+    const guard = { elementId, target, proxy, opening: 0, next: undefined, isWritten: false };
+    this.guardsByProxy.set(proxy, guard);
+    return guard;
+  }
+
+  /** Returns a target for an object, whose inner objects are proxies that allow only reads. */
+  private copy(value: object): Fields {
+    if (isCollection(value)) this.abort();
+    const target = createTarget(Array.isArray(value), this.abort) as Fields;
+    for (const key of sortedKeys(value)) {
+      const part = (value as Fields)[key];
+      addField(
+        target,
+        key,
+        Object(part) === part ? createProxy(this.copy(part as object), this.traps) : part,
+      );
+    }
+    return target;
+  }
+
+  /**
+   * Returns the id of the list that the run has left in the slot. A guard inside one of its elements aborts the run.
+   *
+   * @throws TypeError if an element is no value, or if a copy would lose a part of it
+   */
+  close(list: readonly unknown[]): number {
+    const { lists } = this;
+    if (this.writes.length === 0 && isSameList(list, this.opened)) return this.id;
+    const tuple: number[] = [];
+    for (let index = 0; index < list.length; index++) {
+      const element = list[index];
+      tuple.push(
+        typeof element === 'object' && element !== null
+          ? this.idOfObject(element)
+          : lists.idOfElement(element),
+      );
+    }
+    return lists.idOf(tuple);
+  }
+
+  private idOfObject(element: object): number {
+    const guard = this.guardsByProxy.get(element);
+    if (!guard) {
+      assertSurvivesCopy(element);
+      return this.lists.idOfElement(element);
+    }
+    if (!guard.isWritten) return guard.elementId;
+    const record = { ...(this.lists.elements.values[guard.elementId] as Fields) };
+    for (const write of this.writes) {
+      if (write.guard !== guard) continue;
+      const value = guard.target[write.key];
+      if (typeof value === 'object' && value !== null) assertSurvivesCopy(value);
+      record[write.key] = value;
+    }
+    return this.lists.idOfElement(record);
+  }
+}

@@ -1,0 +1,237 @@
+/** A *handle* gives one part of a state to an observed run, and finds out afterwards what the run has made of it. */
+import { copyJson, Draft } from '../json/draft.ts';
+import { isSameJson } from '../json/equality.ts';
+import { assertSurvivesCopy, isPlainList } from '../json/plain-data.ts';
+import { GuardedList } from './guarded-list.ts';
+import { LazyList } from './lazy-list.ts';
+import type { Observation } from './observation.ts';
+import { asOwnKeys, createProxy, createTarget, trapAll } from './proxies.ts';
+import { type Branch, hasKeys, listFields, type Part, ShapeChange, Slot } from './slots.ts';
+
+/**
+ * Creates the handle of a part.
+ *
+ * @param offset is added to each field, so that a vector can hold the states before and after a step
+ */
+export const createHandle = (part: Part, run: Observation, offset: number, parent?: BranchHandle): Handle =>
+  part instanceof Slot
+    ? new SlotHandle(part, run, offset, parent)
+    : new BranchHandle(part, run, offset, parent);
+
+/** Stands for one part of a state in a run. */
+export abstract class Handle {
+  protected readonly run: Observation;
+  protected stamp = 0;
+  /** What the function finds in this place. */
+  value: unknown;
+  private readonly parent: BranchHandle | undefined;
+
+  constructor(run: Observation, parent: BranchHandle | undefined) {
+    this.run = run;
+    this.parent = parent;
+  }
+
+  read(): unknown {
+    if (this.touch()) this.value = this.open();
+    return this.value;
+  }
+
+  assign(value: unknown): void {
+    this.touch();
+    this.value = value;
+  }
+
+  /** Returns whether this is the first use in the run. */
+  private touch(): boolean {
+    if (this.stamp === this.run.stamp) return false;
+    this.stamp = this.run.stamp;
+    this.reset();
+    if (this.parent) this.parent.touched[this.parent.touchedCount++] = this;
+    return true;
+  }
+
+  protected abstract reset(): void;
+  protected abstract open(): unknown;
+
+  /**
+   * Adds the writes that turn this part into a value.
+   *
+   * @throws ShapeChange
+   */
+  abstract collect(value: unknown): void;
+}
+
+class BranchHandle extends Handle {
+  /** The children that the run has read or assigned. */
+  readonly touched: Handle[] = [];
+  touchedCount = 0;
+  private readonly branch: Branch;
+  private readonly firstField: number;
+  private readonly children: Map<string | symbol, Handle>;
+  private readonly proxy: object;
+
+  constructor(branch: Branch, run: Observation, offset: number, parent: BranchHandle | undefined) {
+    super(run, parent);
+    const { keys, isList } = branch;
+    this.branch = branch;
+    this.firstField = offset + listFields(branch)[0]!;
+    const children = new Map<string | symbol, Handle>(
+      keys.map((key, index) => [key, createHandle(branch.children[index]!, run, offset, this)]),
+    );
+    this.children = children;
+    const abort = () => run.abort();
+    const target = createTarget(isList, abort);
+    if (Array.isArray(target)) target.length = keys.length;
+    const orderKeys = (order: readonly string[]) => (isList ? [...keys, 'length'] : asOwnKeys(order));
+    const [sortedKeys, reversedKeys] = [orderKeys(keys), orderKeys(keys.toReversed())];
+    const isInherited = (key: string | symbol) => key !== Symbol.toStringTag && key in target;
+
+    this.proxy = createProxy(target, {
+      ...trapAll(abort),
+      get: (_, key, receiver) => {
+        const child = children.get(key);
+        if (child) return child.read();
+        if (!(key in target)) run.noteOtherRead(-1);
+        return key === Symbol.toStringTag ? undefined : Reflect.get(target, key, receiver);
+      },
+      set: (_, key, value, receiver) => {
+        if (!run.access) return true;
+        if (receiver !== this.proxy || run.access.isReadOnly) return abort();
+        const child = children.get(key);
+        // Methods such as `splice` assign the length even if it stays the same.
+        if (!child) return (isList && key === 'length' && value === keys.length) || abort();
+        child.assign(value);
+        return true;
+      },
+      has: (_, key) => children.has(key) || isInherited(key),
+      ownKeys: () => {
+        if (!isList) run.hasSeenOrder = true;
+        return run.access?.isReversed ? reversedKeys : sortedKeys;
+      },
+      getOwnPropertyDescriptor: (_, key) => {
+        const child = children.get(key);
+        if (child) return { value: child.read(), writable: true, enumerable: true, configurable: true };
+        return key === 'length' ? Reflect.getOwnPropertyDescriptor(target, key) : undefined;
+      },
+      deleteProperty: (_, key) => (!children.has(key) && key !== 'length') || abort(),
+    });
+  }
+
+  protected reset(): void {
+    this.touchedCount = 0;
+  }
+
+  protected open(): unknown {
+    this.run.noteOtherRead(this.firstField);
+    return this.proxy;
+  }
+
+  collect(value: unknown): void {
+    if (value === this.proxy) {
+      for (let index = 0; index < this.touchedCount; index++) {
+        const child = this.touched[index]!;
+        // A child that becomes undefined is absent from then on.
+        if (child.value === undefined) throw new ShapeChange(this.branch);
+        child.collect(child.value);
+      }
+      return;
+    }
+    if (!this.branch.fits(value)) throw new ShapeChange(this.branch);
+    assertSurvivesCopy(value);
+    for (const key of this.branch.keys) this.children.get(key)!.collect(value[key]);
+  }
+}
+
+interface Loan {
+  readonly draft: Draft<unknown>;
+  /** Whether the draft is known to be as it was made. */
+  isClean: boolean;
+}
+
+class SlotHandle extends Handle {
+  private readonly slot: Slot;
+  private readonly field: number;
+  /** Null if the slot holds the state before or after a step, since a question knows only one field. */
+  private readonly list: LazyList | null;
+  private readonly guardedList: GuardedList;
+  private opened: 'no' | 'whole' | 'guarded' | 'lazily' = 'no';
+  /**
+   * The writable copy of the value that was read last, for each order of keys, since a function and its twin take turns.
+   * A copy is lent again until a run writes to it.
+   */
+  private readonly loans: (Loan | undefined)[] = [undefined, undefined];
+
+  constructor(slot: Slot, run: Observation, offset: number, parent: BranchHandle | undefined) {
+    super(run, parent);
+    this.slot = slot;
+    this.field = offset + slot.field;
+    this.list = offset === 0 ? new LazyList(slot, run) : null;
+    this.guardedList = new GuardedList(slot, run);
+  }
+
+  protected reset(): void {
+    this.opened = 'no';
+  }
+
+  protected open(): unknown {
+    const { run, slot, list } = this;
+    const { access } = run;
+    const id = run.vector[this.field]!;
+    const value = slot.values.values[id];
+    if (!access) return copyJson(value);
+    const mode = Array.isArray(value) && access.proxies === 'all' ? access.listModes.get(slot) : 'copied';
+    if (list && !mode) {
+      this.opened = 'lazily';
+      return list.open();
+    }
+    run.log.push(this.field);
+    if (mode === 'guarded' && !access.comparesStates) {
+      this.opened = 'guarded';
+      run.guardedLists[run.guardedCount++] = this.guardedList;
+      return this.guardedList.open(id, value as unknown[]);
+    }
+    this.opened = 'whole';
+    if (typeof value !== 'object' || value === null) return value;
+    const hasRecords = hasKeys(value);
+    run.hasSeenOrder ||= hasRecords;
+    if (access.isReadOnly && !access.isReversed) return value;
+    // Copying a list of scalars is faster than finding out whether an earlier copy is intact.
+    return hasRecords ? this.lend(value, access.isReversed) : copyJson(value);
+  }
+
+  private lend(value: object, isReversed: boolean): unknown {
+    const last = this.loans[Number(isReversed)];
+    const fits = last?.draft.original === value && (last.isClean || last.draft.isPristine());
+    const draft = fits ? last.draft : new Draft(value, isReversed);
+    this.loans[Number(isReversed)] = { draft, isClean: false };
+    return draft.value;
+  }
+
+  collect(value: unknown): void {
+    const { run, slot, list } = this;
+    const opened = this.stamp === run.stamp ? this.opened : 'no';
+    if (opened === 'lazily' && value === list!.proxy) {
+      list!.collect();
+      return;
+    }
+    const oldId = run.vector[this.field]!;
+    if (opened === 'guarded' && isPlainList(value)) {
+      const id = this.guardedList.close(value);
+      if (id !== oldId) run.write(this.field, id);
+      return;
+    }
+    const old = slot.values.values[oldId];
+    if (opened === 'whole' && value === old) return;
+    const loan = this.loans[run.access!.isReversed ? 1 : 0];
+    if (opened === 'whole' && loan && loan.draft.original === old && value === loan.draft.value) {
+      loan.isClean = !loan.draft.validateWrites();
+      if (loan.isClean) return;
+    } else if (typeof value === 'object' && value !== null) {
+      assertSurvivesCopy(value);
+      if (opened === 'whole' && isSameJson(value, old)) return;
+    }
+    const id = slot.values.id(value, old);
+    // An assignment of the old value without a read may change the slot in other states.
+    if (id !== oldId || opened !== 'whole') run.write(this.field, id);
+  }
+}
