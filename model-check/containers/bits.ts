@@ -25,3 +25,7 @@ export class BitSet {
 
 /** Returns the position of the lowest set bit. `word` must not be 0. */
 export const lowestBit = (word: number): number => 31 - Math.clz32(word & -word);
+
+/** Adds a word to a hash. Add a 0 at the end if the high bits must depend on the last word. */
+export const mix = (hash: number, word: number): number =>
+  (Math.imul(hash ^ (hash >>> 15), 0x9e3779b1) + word) | 0;

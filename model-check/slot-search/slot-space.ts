@@ -1,4 +1,6 @@
 /** The states and steps of a design without messages, as vectors of slots. The last field counts the crashes. */
+
+import { mix } from '../containers/bits.ts';
 import { IntArray } from '../containers/int-array.ts';
 import { validateBoolean, validateViolation } from '../gateway/results.ts';
 import { canonical } from '../json/canonical.ts';
@@ -8,7 +10,6 @@ import { freezeLike } from '../json/sharing.ts';
 import { listsWholeStates } from '../protocol/parts/claims.ts';
 import type { Any } from '../protocol/parts/types.ts';
 import { type Reuse, ReuseRefuted } from '../purity/reuse.ts';
-import { mix } from '../slots/observation.ts';
 import { assertValueAroundProxies } from '../slots/proxies.ts';
 import { ShapeChange, Slots } from '../slots/slots.ts';
 import { swapChanges, type Trie, Tries } from '../slots/tries.ts';

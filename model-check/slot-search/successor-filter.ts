@@ -1,5 +1,5 @@
+import { mix } from '../containers/bits.ts';
 import { IntArray } from '../containers/int-array.ts';
-import { mix } from '../slots/observation.ts';
 import type { Layout } from '../states/layout.ts';
 
 /** log2 of the number of remembered states. */

@@ -3,8 +3,9 @@
  * plain value for any other slot. A proxy sees every use. If that use is more than it can imitate, it aborts the run,
  * which is then made again with fewer proxies.
  */
+
+import { mix } from '../containers/bits.ts';
 import { IntArray } from '../containers/int-array.ts';
-import type { GuardedList } from './guarded-list.ts';
 import type { ListFunctions } from './list-functions.ts';
 import type { Slot } from './slots.ts';
 
@@ -29,9 +30,6 @@ export const FIRST_QUESTION = -3;
 
 const ABORT = new Error('the run cannot be observed, and is made again');
 
-export const mix = (hash: number, word: number): number =>
-  (Math.imul(hash ^ (hash >>> 15), 0x9e3779b1) + word) | 0;
-
 /** The state of the current run, which all handles share. */
 export class Observation {
   readonly lists: ListFunctions;
@@ -43,7 +41,7 @@ export class Observation {
   /** Pairs of a field and the id of its new value, or the complement of the number of a change. */
   readonly writes = new IntArray();
   /** The first `guardedCount` elements are the lists that the run has opened. */
-  readonly guardedLists: GuardedList[] = [];
+  readonly guardedLists: { assertUnchanged(): void }[] = [];
   guardedCount = 0;
   isAborted = false;
   /** Whether the abort has changed `access`, without which the next run would be aborted again. */

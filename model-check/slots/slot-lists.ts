@@ -1,8 +1,8 @@
+import { mix } from '../containers/bits.ts';
 import { PairTable } from '../containers/pair-table.ts';
 import { freezeWithFrozenParts, offerState } from '../json/canonical.ts';
 import { freezeLike } from '../json/sharing.ts';
 import { createStateInterner, type Interner } from '../tables/interner.ts';
-import { mix } from './observation.ts';
 
 /**
  * Represents each list in a slot as the *tuple* of the ids of its elements. Most steps change few elements, so the others

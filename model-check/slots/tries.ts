@@ -5,6 +5,8 @@
  * or return. Its runs therefore form a *trie*. An inner node is a read, which branches on the id of the value, or a
  * call of `choose`, which branches into all options. A *leaf* has the result of the run, and its writes.
  */
+
+import { mix } from '../containers/bits.ts';
 import { IntArray } from '../containers/int-array.ts';
 import { PairTable } from '../containers/pair-table.ts';
 import { noteSystemCall } from '../gateway/call-count.ts';
@@ -12,7 +14,7 @@ import { copyJson } from '../json/draft.ts';
 import type { Reuse } from '../purity/reuse.ts';
 import { createHandle, type Handle } from './handles.ts';
 import { ListFunctions } from './list-functions.ts';
-import { type Access, FIRST_QUESTION, mix, Observation } from './observation.ts';
+import { type Access, FIRST_QUESTION, Observation } from './observation.ts';
 import { type Branch, listFields, ShapeChange, type Slots } from './slots.ts';
 
 /** What a run needs from the trie besides its arguments. */

@@ -53,5 +53,5 @@ test('the compile cache keeps the functions of the checker, and a later check ac
   // Without the functions, the cache is less than half as large as the source.
   const [checker] = globSync('dist/cli/checker-*.js', { cwd: built });
   expect(first.size).toBeGreaterThan(statSync(join(built, checker!)).size);
-  expect(findLargestFileAfter('check', join(built, 'examples/protocols/lock.ts'), '--quiet')).toEqual(first);
+  expect(findLargestFileAfter('check', 'paxos', '--ballots', '1', '--quiet')).toEqual(first);
 });
