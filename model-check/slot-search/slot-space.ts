@@ -281,7 +281,8 @@ export class SlotSpace {
       return Number(test(values));
     };
     const allActors = comparesStates ? [...actors, ...actors.map((actor) => ~actor)] : actors;
-    return this.tries.add({ place, actors: allActors, isReadOnly: true, run });
+    // The review runs each view on frozen states, and a claim about a step may compare lists by identity.
+    return this.tries.add({ place, actors: allActors, isReadOnly: true, needsFrozenLists: true, run });
   }
 }
 

@@ -10,8 +10,10 @@ type Fields = Record<string, unknown>;
 
 /** Functions such as `JSON.stringify` are slow on a proxy, so a run that lists keys more often is faster on copies. */
 const MAX_LISTINGS = 2;
+/** Beyond this number, the guards are dropped, and those that are still needed are made again. */
+const MAX_GUARDS = 4096;
 
-/** Stands for an element that is an object. */
+/** Stands for an element that is a record. */
 interface Guard {
   readonly elementId: number;
   readonly target: Fields;
@@ -24,7 +26,7 @@ interface Guard {
 }
 
 /**
- * Gives a run a writable list in which each object is replaced by a *guard*, which is a proxy that all runs share. A
+ * Gives a run a writable list in which each record is replaced by a *guard*, which is a proxy that all runs share. A
  * guard allows reads, and assignments to the element's own fields. Any other use aborts the run, and the function gets
  * deep copies from then on. Unlike a copy, a guard also shows that a run has not looked at the order of its keys.
  */
@@ -32,8 +34,8 @@ export class GuardedList {
   private readonly lists: SlotLists;
   private readonly abort: () => false;
   private readonly traps: ProxyHandler<object>;
-  /** Indexed by the id of the element. */
-  private readonly guards: (Guard | undefined)[] = [];
+  /** Keyed by the id of the element. */
+  private readonly guards = new Map<number, Guard>();
   private readonly guardsByProxy = new Map<unknown, Guard>();
   /** The assignments of the latest run. */
   private readonly writes: { readonly guard: Guard; readonly key: string; readonly old: unknown }[] = [];
@@ -52,16 +54,17 @@ export class GuardedList {
       // The review names a write from a timer, so that write must not throw.
       ...trapAll(() => !run.access || this.abort()),
       ownKeys: (target) => {
-        if (++this.listings > MAX_LISTINGS) this.abort();
+        // A claim gets the order in which a record was written, so that it fails the comparison with its twin if it
+        // relies on that order.
+        if (run.access?.isReadOnly || ++this.listings > MAX_LISTINGS) this.abort();
         const keys = Object.getOwnPropertyNames(target);
-        if (Array.isArray(target)) return keys;
         run.hasSeenOrder = true;
         return run.access?.isReversed ? asOwnKeys(keys.reverse()) : keys;
       },
       set: (target, key, value, receiver) => {
         if (!run.access) return true;
         const guard = this.guardsByProxy.get(receiver);
-        const isField = typeof key === 'string' && Object.hasOwn(target, key) && !Array.isArray(target);
+        const isField = typeof key === 'string' && Object.hasOwn(target, key);
         if (guard?.target !== target || !isField || run.access.isReadOnly) return this.abort();
         this.writes.push({ guard, key, old: guard.target[key] });
         guard.target[key] = value;
@@ -79,6 +82,11 @@ export class GuardedList {
       guard.isWritten = false;
     }
     if (id !== this.id) {
+      this.id = -1;
+      if (this.guardsByProxy.size > MAX_GUARDS) {
+        this.guards.clear();
+        this.guardsByProxy.clear();
+      }
       const opened = [...list];
       this.openings += 1;
       for (let index = 0; index < opened.length; index++)
@@ -97,10 +105,7 @@ export class GuardedList {
   }
 
   private findProxy(elementId: number): object {
-    const { guards } = this;
-    while (guards.length <= elementId) guards.push(undefined);
-    guards[elementId] ??= this.createGuard(elementId);
-    let guard = guards[elementId];
+    let guard = this.guards.getOrInsertComputed(elementId, this.createGuard);
     while (guard.opening === this.openings) {
       guard.next ??= this.createGuard(elementId);
       guard = guard.next;
@@ -109,18 +114,19 @@ export class GuardedList {
     return guard.proxy;
   }
 
-  private createGuard(elementId: number): Guard {
+  private readonly createGuard = (elementId: number): Guard => {
     const target = this.copy(this.lists.elements.values[elementId] as object);
     const proxy = createProxy(target, this.traps);
     const guard = { elementId, target, proxy, opening: 0, next: undefined, isWritten: false };
     this.guardsByProxy.set(proxy, guard);
     return guard;
-  }
+  };
 
-  /** Returns a target for an object, whose inner objects are proxies that allow only reads. */
+  /** Returns a target for a record, whose inner records are proxies that allow only reads. */
   private copy(value: object): Fields {
-    if (isCollection(value)) this.abort();
-    const target = createTarget(Array.isArray(value), this.abort) as Fields;
+    // The methods of a list are several times slower on a proxy, and those of a collection refuse one.
+    if (Array.isArray(value) || isCollection(value)) this.abort();
+    const target = createTarget(/* isList */ false, this.abort) as Fields;
     for (const key of sortedKeys(value)) {
       const part = (value as Fields)[key];
       addField(

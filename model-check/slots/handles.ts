@@ -185,7 +185,7 @@ class SlotHandle extends Handle {
       return list.open();
     }
     run.log.push(this.field);
-    if (mode === 'guarded' && !access.comparesStates) {
+    if (mode === 'guarded' && !access.needsFrozenLists) {
       this.opened = 'guarded';
       run.guardedLists[run.guardedCount++] = this.guardedList;
       return this.guardedList.open(id, value as unknown[]);

@@ -16,8 +16,7 @@ type ListMode = 'guarded' | 'copied';
 export interface Access {
   /** Whether the function must not write, and so can get frozen values. */
   readonly isReadOnly: boolean;
-  /** Whether it gets the states before and after a step, whose unchanged parts are then the same objects. */
-  readonly comparesStates: boolean;
+  readonly needsFrozenLists: boolean;
   /** Whether it gets writable copies with the keys in reverse order, as in the test of purity. */
   readonly isReversed: boolean;
   /** The slots whose lists it gets as a whole. */

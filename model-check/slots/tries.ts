@@ -34,6 +34,8 @@ export interface Routine {
   /** The actor of each argument. In a vector of twice the width, `~actor` stands for the state in the second half. */
   readonly actors: readonly number[];
   readonly isReadOnly: boolean;
+  /** Whether it must get a whole list as the general search passes it, and so without guards. */
+  readonly needsFrozenLists?: boolean;
   /** Returns any integer. If it is negative, the writes of the run are dropped. */
   run(states: unknown[], context: RunContext): number;
 }
@@ -108,7 +110,7 @@ export class Tries {
   add(routine: Routine): Trie {
     return {
       isReadOnly: routine.isReadOnly,
-      comparesStates: routine.actors.some((actor) => actor < 0),
+      needsFrozenLists: routine.needsFrozenLists ?? false,
       isReversed: false,
       listModes: new Map(),
       proxies: 'all',

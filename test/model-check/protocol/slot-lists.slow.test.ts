@@ -19,7 +19,7 @@ afterEach(() => {
   vi.restoreAllMocks();
 });
 
-const createJob = (bit: number) => ({ bit, tag: { bit: 0 }, marks: [] });
+const createJob = (bit: number) => ({ bit, tag: { bit: 0 }, marks: null });
 
 /** Each statement gets the state, and one job of its list. */
 const STATEMENTS: ((self: Any, job: Any) => unknown)[] = [
@@ -27,6 +27,7 @@ const STATEMENTS: ((self: Any, job: Any) => unknown)[] = [
   (_, job) => (job.tag = { bit: job.bit }),
   (_, job) => (job.tag = null),
   (_, job) => job.tag && Object.assign(job.tag, { bit: 1 - job.tag.bit }),
+  (_, job) => (job.marks = [job.bit]),
   (_, job) => job.marks?.push(job.bit),
   (_, job) => (job.isDone = true),
   (_, job) => delete job.marks,
@@ -35,7 +36,7 @@ const STATEMENTS: ((self: Any, job: Any) => unknown)[] = [
   ({ jobs }) => (jobs[0].bit = 1 - jobs.at(-1).bit),
   ({ jobs }, job) => jobs.push(job),
   ({ jobs }, job) => jobs.unshift(createJob(job.bit)),
-  ({ jobs }, job) => jobs.push({ ...job, tag: null, marks: [] }),
+  ({ jobs }, job) => jobs.push({ ...job, tag: null }),
   ({ jobs }, job) => jobs.splice(jobs.indexOf(job), 1, createJob(1 - job.bit)),
   ({ jobs }) => jobs.reverse(),
   ({ jobs }) => jobs.sort((first: Any, second: Any) => first.bit - second.bit),
@@ -128,7 +129,7 @@ describe('random designs with a list of records', () => {
       'equal elements share a guard',
       'findProxy',
       function (id) {
-        return this.guards[id]?.proxy ?? findProxy.call(this, id);
+        return this.guards.get(id)?.proxy ?? findProxy.call(this, id);
       },
     ],
   ])('planted fault is detected: %s', async (_, method, fault) => {
@@ -160,9 +161,14 @@ describe('a mistake with a guard in one state is refused', () => {
     await expect(check(grid({ look }))).rejects.toThrow(ORDER);
   });
 
-  test('an invariant that depends on the order of keys', async () => {
-    const holds = (self: Any) => !isRare(self) || JSON.stringify(self.jobs[0]).startsWith('{"p');
-    await expect(check(grid({}, holds))).rejects.toThrow(ORDER);
+  test('an invariant that compares texts in the order in which a record was written', async () => {
+    const grant = { role: 'admin', user: 'eve', level: 1 };
+    const add = (self: Any) => {
+      if (self.x === 1 && self.jobs.length === 1) self.jobs.push({ ...grant });
+    };
+    const holds = (self: Any) =>
+      !isRare(self) || self.jobs.every((job: Any) => JSON.stringify(job) !== JSON.stringify(grant));
+    await expect(check(grid({ add }, holds))).rejects.toThrow(ORDER);
   });
 
   test.each<[string, (jobs: Any[]) => unknown]>([
@@ -189,6 +195,24 @@ test('a handler that only reads and assigns the fields of the elements needs no 
   expect((await check(grid({ mark }))).distinctStates).toBe(41 * 41 + 11 * 18);
   const isTwinOfMark = ([{ routine, isReversed }]: Any) => isReversed && routine.place.includes('mark');
   expect(follow.mock.calls.filter(isTwinOfMark)).toEqual([]);
+});
+
+test('the guards of many distinct elements are not all kept', async () => {
+  const { open } = GuardedList.prototype;
+  let mostGuards = 0;
+  vi.spyOn(prototypeOf(GuardedList), 'open').mockImplementation(function (this: Any, ...args: Any) {
+    mostGuards = Math.max(mostGuards, this.guardsByProxy.size);
+    return open.apply(this, args);
+  });
+  const count = ({ jobs }: Any) => {
+    const job = jobs.find(() => true);
+    if (!job) jobs.push({ count: 0 });
+    else if (job.count < 10_000) job.count++;
+  };
+  const report = await checkTuned(alone({ state: { jobs: [] }, steps: { count } }), ONLY_TRIES);
+  expect(report.distinctStates).toBe(10_002);
+  expect(mostGuards).toBeGreaterThan(1000);
+  expect(mostGuards).toBeLessThan(5000);
 });
 
 test('a cache that keeps a guard ends the reuse', async () => {

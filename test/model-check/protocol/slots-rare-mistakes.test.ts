@@ -7,7 +7,15 @@ import { actor, always, choose, eventually, everyStep, system, view } from './he
 /** Returns a design with (limit + 1) ** 2 states. */
 function grid(limit: number, claim: (node: Any) => Any, steps = {}) {
   const node = actor('node', {
-    state: { x: 0, y: 0, bad: false, row: { q: 1, p: 1 }, set: new Set(['q', 'p']), rows: [{ q: 1, p: 1 }] },
+    state: {
+      x: 0,
+      y: 0,
+      bad: false,
+      row: { q: 1, p: 1 },
+      set: new Set(['q', 'p']),
+      rows: [{ q: 1, p: 1 }],
+      names: ['p'],
+    },
     steps: {
       right(self) {
         if (self.x < limit) self.x++;
@@ -76,6 +84,13 @@ describe.each([
     const claim = (node: Any) =>
       always('good', [node], (self: Any) => !self.bad && !(isAt(self) && self.badd));
     expect(await listWarnings(grid(limit, claim))).toContain('reads "badd"');
+  });
+
+  test('a misspelt field of the list that a method returns', async () => {
+    const count = (self: Any) => {
+      if (isAt(self) && self.names.sort().size > 2) self.bad = true;
+    };
+    expect(await listWarnings(grid(limit, isNotBad, { count }))).toContain('reads "size"');
   });
 
   test('a comparison by identity in a handler', async () => {
