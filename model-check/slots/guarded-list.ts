@@ -4,14 +4,16 @@ import { assertSurvivesCopy } from '../json/plain-data.ts';
 import type { Observation } from './observation.ts';
 import { asOwnKeys, createProxy, createTarget, trapAll } from './proxies.ts';
 import { isSameList, type SlotLists } from './slot-lists.ts';
-import type { Slot } from './slots.ts';
+import { hasKeys, type Slot } from './slots.ts';
 
 type Fields = Record<string, unknown>;
 
 /** Functions such as `JSON.stringify` are slow on a proxy, so a run that lists keys more often is faster on copies. */
 const MAX_LISTINGS = 2;
-/** Beyond this number, the guards are dropped, and those that are still needed are made again. */
+/** A slot with more distinct records than this seldom has the same one again. */
 const MAX_GUARDS = 4096;
+/** A claim may read the records in pairs. In a longer list, those reads cost more on guards than a twin does. */
+const MAX_RECORDS_OF_CLAIM = 16;
 
 /** Stands for an element that is a record. */
 interface Guard {
@@ -74,7 +76,8 @@ export class GuardedList {
     };
   }
 
-  open(id: number, list: readonly unknown[]): unknown[] {
+  open(id: number, list: readonly unknown[], isReadOnly: boolean): unknown[] {
+    if (isReadOnly && list.length > MAX_RECORDS_OF_CLAIM && hasKeys(list)) this.abort();
     this.listings = 0;
     while (this.writes.length > 0) {
       const { guard, key, old } = this.writes.pop()!;
@@ -82,16 +85,11 @@ export class GuardedList {
       guard.isWritten = false;
     }
     if (id !== this.id) {
-      this.id = -1;
-      if (this.guardsByProxy.size > MAX_GUARDS) {
-        this.guards.clear();
-        this.guardsByProxy.clear();
-      }
       const opened = [...list];
       this.openings += 1;
       for (let index = 0; index < opened.length; index++)
         if (typeof opened[index] === 'object' && opened[index] !== null)
-          opened[index] = this.findProxy(this.lists.tupleOf(id)[index]!);
+          opened[index] = this.findProxy(this.lists.idOfElement(opened[index]));
       this.id = id;
       this.opened = opened;
     }
@@ -115,6 +113,7 @@ export class GuardedList {
   }
 
   private readonly createGuard = (elementId: number): Guard => {
+    if (this.guardsByProxy.size === MAX_GUARDS) this.abort();
     const target = this.copy(this.lists.elements.values[elementId] as object);
     const proxy = createProxy(target, this.traps);
     const guard = { elementId, target, proxy, opening: 0, next: undefined, isWritten: false };

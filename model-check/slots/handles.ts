@@ -188,7 +188,7 @@ class SlotHandle extends Handle {
     if (mode === 'guarded' && !access.needsFrozenLists) {
       this.opened = 'guarded';
       run.guardedLists[run.guardedCount++] = this.guardedList;
-      return this.guardedList.open(id, value as unknown[]);
+      return this.guardedList.open(id, value as unknown[], access.isReadOnly);
     }
     this.opened = 'whole';
     if (typeof value !== 'object' || value === null) return value;

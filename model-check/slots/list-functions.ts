@@ -19,8 +19,7 @@ interface Question {
 interface Change {
   readonly slot: Slot;
   readonly shiftCount: number;
-  /** The ids of the pushed elements. */
-  readonly pushed: readonly number[];
+  readonly pushed: readonly unknown[];
 }
 
 /** Asks for the length, which is -1 if the value is no list. */
@@ -67,7 +66,8 @@ export class ListFunctions {
       const element = slot.lists.idOfElement(pushed[index]);
       number = pushNumbers.get(before, element);
       if (number !== -1) continue;
-      number = changes.push({ slot, shiftCount, pushed: [...changes[before]!.pushed, element] }) - 1;
+      const all = [...changes[before]!.pushed, slot.lists.elements.values[element]];
+      number = changes.push({ slot, shiftCount, pushed: all }) - 1;
       pushNumbers.set(before, element, number);
     }
     return number;
@@ -78,7 +78,8 @@ export class ListFunctions {
     const known = this.results.get(number, id);
     if (known !== -1) return known;
     const { slot, shiftCount, pushed } = this.changes[number]!;
-    const result = slot.lists.idOf([...slot.lists.tupleOf(id), ...pushed].slice(shiftCount));
+    const list = slot.values.values[id] as readonly unknown[];
+    const result = slot.values.id([...list, ...pushed].slice(shiftCount), list);
     this.results.set(number, id, result);
     return result;
   }

@@ -1,11 +1,13 @@
 import { mix } from '../containers/bits.ts';
-import { PairTable } from '../containers/pair-table.ts';
 import { freezeWithFrozenParts, offerState } from '../json/canonical.ts';
 import { freezeLike } from '../json/sharing.ts';
 import { createStateInterner, type Interner } from '../tables/interner.ts';
 
+/** log2 of the number of remembered tuples. Keeping all would take as much memory as the lists do. */
+const RECENT_BITS = 14;
+
 /**
- * Represents each list in a slot as the *tuple* of the ids of its elements. Most steps change few elements, so the others
+ * Finds the lists of a slot by the *tuples* of the ids of their elements. Most steps change few elements, so the others
  * need to be neither hashed nor compared nor copied.
  */
 export class SlotLists {
@@ -13,10 +15,8 @@ export class SlotLists {
   private readonly values: Interner<unknown>;
   /** A `Map` finds a string much faster than an interner does. */
   private readonly scalarIds = new Map<unknown, number>();
-  /** The tuples that have been needed, indexed by the id of their list. */
-  private readonly tuples: (readonly number[] | undefined)[] = [];
-  /** The id of a list, keyed by the hash of its tuple. */
-  private readonly idsByHash = new PairTable();
+  /** Keyed by the hash of the tuple. */
+  private readonly recent = new Map<number, { readonly tuple: readonly number[]; readonly id: number }>();
 
   /** @param values numbers all values of the slot */
   constructor(values: Interner<unknown>) {
@@ -34,28 +34,15 @@ export class SlotLists {
     return id;
   }
 
-  tupleOf(id: number): readonly number[] {
-    return (id < this.tuples.length && this.tuples[id]) || this.addTuple(id);
-  }
-
-  private addTuple(id: number, tuple?: readonly number[]): readonly number[] {
-    const { tuples } = this;
-    while (tuples.length <= id) tuples.push(undefined);
-    tuples[id] = tuple ?? [...(this.values.values[id] as unknown[])].map((part) => this.idOfElement(part));
-    return tuples[id];
-  }
-
-  /** Returns the id of the list with this tuple. */
+  /** Returns the id of the list with this tuple, which the caller must not change afterwards. */
   idOf(tuple: readonly number[]): number {
     let hash = 1;
     for (let index = 0; index < tuple.length; index++) hash = mix(hash, tuple[index]!);
-    hash = mix(hash, 0) >>> 2;
-    const known = this.idsByHash.get(hash, 0);
-    if (known !== -1 && isSameList(tuple, this.tuples[known]!)) return known;
-
+    hash = mix(hash, 0) >>> (32 - RECENT_BITS);
+    const known = this.recent.get(hash);
+    if (known && isSameList(tuple, known.tuple)) return known.id;
     const id = this.values.id(this.build(tuple));
-    this.addTuple(id, tuple.slice());
-    this.idsByHash.set(hash, 0, id);
+    this.recent.set(hash, { tuple, id });
     return id;
   }
 
