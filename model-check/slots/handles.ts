@@ -32,22 +32,26 @@ export abstract class Handle {
   }
 
   read(): unknown {
-    if (this.touch()) this.value = this.open();
+    if (this.stamp === this.run.stamp) return this.value;
+    this.reset();
+    // Opening may abort the run. If the function catches that, its next read must not get an earlier run's value.
+    this.value = this.open();
+    this.touch();
     return this.value;
   }
 
   assign(value: unknown): void {
-    this.touch();
+    if (this.stamp !== this.run.stamp) {
+      this.reset();
+      this.touch();
+    }
     this.value = value;
   }
 
-  /** Returns whether this is the first use in the run. */
-  private touch(): boolean {
-    if (this.stamp === this.run.stamp) return false;
+  /** Notes the first use in the run. */
+  private touch(): void {
     this.stamp = this.run.stamp;
-    this.reset();
     if (this.parent) this.parent.touched[this.parent.touchedCount++] = this;
-    return true;
   }
 
   protected abstract reset(): void;

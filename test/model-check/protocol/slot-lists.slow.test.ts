@@ -215,6 +215,25 @@ test('the guards of many distinct elements are not all kept', async () => {
   expect(mostGuards).toBeLessThan(5000);
 });
 
+test('a handler that catches the abort of its run does not get the list of an earlier run', async () => {
+  const steps = {
+    start: ({ jobs }: Any) => jobs.length === 0 && jobs.push({ count: 0 }, { count: 0 }, { count: 0 }),
+    // This handler gets a copy of the list, which is lent again as long as no run has written to it.
+    reset(self: Any) {
+      if (JSON.stringify(self.jobs).includes('5000')) self.jobs = [];
+    },
+    work(self: Any) {
+      let isDone = false;
+      try {
+        isDone = self.jobs.every(() => false) || self.jobs[0].count === 5000;
+      } finally {
+        if (!isDone) self.jobs[0].count++;
+      }
+    },
+  };
+  expect((await check(alone({ state: { jobs: [] }, steps }))).distinctStates).toBe(5002);
+});
+
 test('a cache that keeps a guard ends the reuse', async () => {
   const refute = vi.spyOn(Reuse.prototype, 'refute');
   const cache = new Map();
