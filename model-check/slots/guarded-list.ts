@@ -1,8 +1,9 @@
 import { addField, sortedKeys } from '../json/canonical.ts';
 import { isCollection } from '../json/collections.ts';
+import { copyJson } from '../json/draft.ts';
 import { assertSurvivesCopy } from '../json/plain-data.ts';
 import type { Observation } from './observation.ts';
-import { asOwnKeys, createProxy, createTarget, trapAll } from './proxies.ts';
+import { asOwnKeys, createProxy, createTarget } from './proxies.ts';
 import { isSameList, type SlotLists } from './slot-lists.ts';
 import { hasKeys, type Slot } from './slots.ts';
 
@@ -29,12 +30,12 @@ interface Guard {
 
 /**
  * Gives a run a writable list in which each record is replaced by a *guard*, which is a proxy that all runs share. A
- * guard allows reads, and assignments to the element's own fields. Any other use aborts the run, and the function gets
+ * guard allows reads, and assignments to the element's own fields. Any other use discards the run, and the function gets
  * deep copies from then on. Unlike a copy, a guard also shows that a run has not looked at the order of its keys.
  */
 export class GuardedList {
   private readonly lists: SlotLists;
-  private readonly abort: () => false;
+  private readonly giveUp: () => void;
   private readonly traps: ProxyHandler<object>;
   /** Keyed by the id of the element. */
   private readonly guards = new Map<number, Guard>();
@@ -51,23 +52,37 @@ export class GuardedList {
 
   constructor(slot: Slot, run: Observation) {
     this.lists = slot.lists;
-    this.abort = () => run.abort(slot, 'copied');
+    // An exception would reach the function's `catch` blocks, whose results a cache might keep. The run therefore goes
+    // on, with guards that behave like plain objects and are never used again.
+    this.giveUp = () => {
+      run.discard(slot, 'copied');
+      this.guards.clear();
+      this.guardsByProxy.clear();
+      this.id = -1;
+    };
+    const release = (target: object): object => {
+      this.giveUp();
+      Reflect.deleteProperty(target, Symbol.toStringTag);
+      return target;
+    };
     this.traps = {
-      // The review names a write from a timer, so that write must not throw.
-      ...trapAll(() => !run.access || this.abort()),
+      defineProperty: (target, key, descriptor) => Reflect.defineProperty(release(target), key, descriptor),
+      deleteProperty: (target, key) => Reflect.deleteProperty(release(target), key),
+      preventExtensions: (target) => Reflect.preventExtensions(release(target)),
+      setPrototypeOf: (target, prototype) => Reflect.setPrototypeOf(release(target), prototype),
       ownKeys: (target) => {
         // A claim gets the order in which a record was written, so that it fails the comparison with its twin if it
         // relies on that order.
-        if (run.access?.isReadOnly || ++this.listings > MAX_LISTINGS) this.abort();
+        if (run.access?.isReadOnly || ++this.listings > MAX_LISTINGS) this.giveUp();
         const keys = Object.getOwnPropertyNames(target);
         run.hasSeenOrder = true;
         return run.access?.isReversed ? asOwnKeys(keys.reverse()) : keys;
       },
       set: (target, key, value, receiver) => {
-        if (!run.access) return true;
         const guard = this.guardsByProxy.get(receiver);
         const isField = typeof key === 'string' && Object.hasOwn(target, key);
-        if (guard?.target !== target || !isField || run.access.isReadOnly) return this.abort();
+        if (guard?.target !== target || !isField || run.access?.isReadOnly !== false)
+          return Reflect.set(release(target), key, value, receiver);
         this.writes.push({ guard, key, old: guard.target[key] });
         guard.target[key] = value;
         guard.isWritten = true;
@@ -77,7 +92,7 @@ export class GuardedList {
   }
 
   open(id: number, list: readonly unknown[], isReadOnly: boolean): unknown[] {
-    if (isReadOnly && list.length > MAX_RECORDS_OF_CLAIM && hasKeys(list)) this.abort();
+    if (isReadOnly && list.length > MAX_RECORDS_OF_CLAIM && hasKeys(list)) return this.openCopy(list);
     this.listings = 0;
     while (this.writes.length > 0) {
       const { guard, key, old } = this.writes.pop()!;
@@ -87,9 +102,14 @@ export class GuardedList {
     if (id !== this.id) {
       const opened = [...list];
       this.openings += 1;
-      for (let index = 0; index < opened.length; index++)
-        if (typeof opened[index] === 'object' && opened[index] !== null)
-          opened[index] = this.findProxy(this.lists.idOfElement(opened[index]));
+      for (let index = 0; index < opened.length; index++) {
+        const element = opened[index];
+        if (typeof element !== 'object' || element === null) continue;
+        if (this.guardsByProxy.size >= MAX_GUARDS) return this.openCopy(list);
+        const elementId = this.lists.idOfElement(element);
+        if (!this.guards.has(elementId) && !hasOnlyRecords(element)) return this.openCopy(list);
+        opened[index] = this.findProxy(elementId);
+      }
       this.id = id;
       this.opened = opened;
     }
@@ -97,9 +117,14 @@ export class GuardedList {
     return this.lent;
   }
 
-  /** Aborts the run of a claim that has changed the list. The frozen list that it gets next refuses that change. */
+  private openCopy(list: readonly unknown[]): unknown[] {
+    this.giveUp();
+    return copyJson(list as unknown[]);
+  }
+
+  /** Discards the run of a claim that has changed the list. The frozen list that it gets next refuses that change. */
   assertUnchanged(): void {
-    if (!isSameList(this.lent, this.opened)) this.abort();
+    if (!isSameList(this.lent, this.opened)) this.giveUp();
   }
 
   private findProxy(elementId: number): object {
@@ -113,7 +138,6 @@ export class GuardedList {
   }
 
   private readonly createGuard = (elementId: number): Guard => {
-    if (this.guardsByProxy.size === MAX_GUARDS) this.abort();
     const target = this.copy(this.lists.elements.values[elementId] as object);
     const proxy = createProxy(target, this.traps);
     const guard = { elementId, target, proxy, opening: 0, next: undefined, isWritten: false };
@@ -123,9 +147,7 @@ export class GuardedList {
 
   /** Returns a target for a record, whose inner records are proxies that allow only reads. */
   private copy(value: object): Fields {
-    // The methods of a list are several times slower on a proxy, and those of a collection refuse one.
-    if (Array.isArray(value) || isCollection(value)) this.abort();
-    const target = createTarget(/* isList */ false, this.abort) as Fields;
+    const target = createTarget(/* isList */ false, this.giveUp) as Fields;
     for (const key of sortedKeys(value)) {
       const part = (value as Fields)[key];
       addField(
@@ -138,7 +160,7 @@ export class GuardedList {
   }
 
   /**
-   * Returns the id of the list that the run has left in the slot. A guard inside one of its elements aborts the run.
+   * Returns the id of the list that the run has left in the slot. A guard inside one of its elements discards the run.
    *
    * @throws TypeError if an element is no value, or if a copy would lose a part of it
    */
@@ -174,3 +196,8 @@ export class GuardedList {
     return this.lists.idOfElement(record);
   }
 }
+
+/** The methods of a list are several times slower on a proxy, and those of a collection refuse one. */
+const hasOnlyRecords = (value: unknown): boolean =>
+  Object(value) !== value ||
+  (!Array.isArray(value) && !isCollection(value) && Object.values(value as object).every(hasOnlyRecords));

@@ -34,7 +34,6 @@ export abstract class Handle {
   read(): unknown {
     if (this.stamp === this.run.stamp) return this.value;
     this.reset();
-    // Opening may abort the run. If the function catches that, its next read must not get an earlier run's value.
     this.value = this.open();
     this.touch();
     return this.value;

@@ -81,9 +81,16 @@ export class Observation {
   }
 
   /** Ends the run, unless it has ended already and a timer is using its proxies. */
-  abort(list?: Slot, mode: ListMode = 'guarded'): false {
+  abort(list?: Slot): false {
+    if (!this.access) return false;
+    this.discard(list, 'guarded');
+    throw ABORT;
+  }
+
+  /** Has the run made again with fewer proxies, also if the function catches an abort. */
+  discard(list: Slot | undefined, mode: ListMode): void {
     const { access } = this;
-    if (!access) return false;
+    if (!access) return;
     if (!list) {
       this.hasFewerProxies ||= access.proxies !== 'none';
       access.proxies = 'none';
@@ -91,9 +98,7 @@ export class Observation {
       this.hasFewerProxies = true;
       access.listModes.set(list, mode);
     }
-    // The function may catch the exception.
     this.isAborted = true;
-    throw ABORT;
   }
 
   write(field: number, value: number): void {

@@ -215,7 +215,7 @@ test('the guards of many distinct elements are not all kept', async () => {
   expect(mostGuards).toBeLessThan(5000);
 });
 
-test('a handler that catches the abort of its run does not get the list of an earlier run', async () => {
+test('a handler that loses its guards inside try does not get the list of an earlier run', async () => {
   const steps = {
     start: ({ jobs }: Any) => jobs.length === 0 && jobs.push({ count: 0 }, { count: 0 }, { count: 0 }),
     // This handler gets a copy of the list, which is lent again as long as no run has written to it.
@@ -232,6 +232,27 @@ test('a handler that catches the abort of its run does not get the list of an ea
     },
   };
   expect((await check(alone({ state: { jobs: [] }, steps }))).distinctStates).toBe(5002);
+});
+
+test('a guard throws nothing that a cache could take for a result', async () => {
+  const cache = new Map();
+  const isValid = (job: Any) =>
+    cache.getOrInsertComputed(job.count, () => {
+      try {
+        return JSON.stringify([job, job]) !== '';
+      } catch {
+        return false;
+      }
+    });
+  const work = (self: Any) => {
+    const job = self.jobs.find(() => true);
+    if (!job) self.jobs.push({ count: 0 });
+    else if (!isValid(job)) self.isBad = true;
+    else if (job.count < 40) job.count++;
+  };
+  const design = alone({ state: { jobs: [], isBad: false }, steps: { work } }, ({ isBad }) => !isBad);
+  const { counterexample, distinctStates } = await check(design);
+  expect([counterexample, distinctStates]).toEqual([undefined, 42]);
 });
 
 test('a cache that keeps a guard ends the reuse', async () => {
