@@ -134,8 +134,7 @@ export class SlotSpace {
       if (isCrash) steps.pushPair(this.width - 1, vector[this.width - 1]! + 1);
       steps.data[start + 1] = steps.length;
       const isIdle = steps.length === start + 2;
-      if (isIdle || (kind === 'action' && (seen || start > first) && isRepeated(steps, first, start, seen)))
-        steps.length = start;
+      if (isIdle || (kind === 'action' && isRepeated(steps, first, start, seen))) steps.length = start;
     }
   }
 

@@ -32,28 +32,26 @@ export abstract class Handle {
   }
 
   read(): unknown {
-    if (this.stamp === this.run.stamp) return this.value;
-    this.reset();
-    this.value = this.open();
-    this.touch();
+    if (this.touch()) this.value = this.open();
     return this.value;
   }
 
   assign(value: unknown): void {
-    if (this.stamp !== this.run.stamp) {
-      this.reset();
-      this.touch();
-    }
+    this.touch();
     this.value = value;
   }
 
-  /** Notes the first use in the run. */
-  private touch(): void {
+  /** Returns whether this is the first use in the run. */
+  private touch(): boolean {
+    if (this.stamp === this.run.stamp) return false;
     this.stamp = this.run.stamp;
+    this.reset();
     if (this.parent) this.parent.touched[this.parent.touchedCount++] = this;
+    return true;
   }
 
   protected abstract reset(): void;
+  /** Must not abort the run, since a function that catches the abort would then read an earlier run's value. */
   protected abstract open(): unknown;
 
   /**

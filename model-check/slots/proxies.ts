@@ -27,7 +27,7 @@ export const createTarget = (isList: boolean, onInspect: () => void): object =>
   });
 
 /** Returns the traps for all uses that a handle does not imitate. */
-export const trapAll = (abort: () => boolean): ProxyHandler<object> => ({
+export const trapAll = (abort: () => false): ProxyHandler<object> => ({
   set: abort,
   defineProperty: abort,
   deleteProperty: abort,

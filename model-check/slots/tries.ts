@@ -214,7 +214,7 @@ export class Tries {
         kind = code[node]!;
         if (kind >= 0) key = vector[kind]!;
         else if (kind > FIRST_QUESTION) break;
-        else key = this.observation.lists.answer(FIRST_QUESTION - kind, vector);
+        else key = this.keyOf(kind);
       }
       if (kind === LEAF) {
         leaves.push(node);

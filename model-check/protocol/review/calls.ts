@@ -18,11 +18,11 @@ export interface Trial {
   readonly of: readonly string[];
   readonly states: readonly unknown[];
   /** The received message, or the gathered messages. */
-  readonly messages?: readonly AnyMessage[] | undefined;
+  readonly messages?: readonly AnyMessage[];
   /** The function of a claim that the trial calls. */
-  readonly reader?: Reader | undefined;
+  readonly reader?: Reader;
   /** The step that fairness is asked about. Only an actor's own steps and actions have one. */
-  readonly step?: LocalStep<Any, Any, Any> | undefined;
+  readonly step?: LocalStep<Any, Any, Any>;
   run(call: Call): unknown;
 }
 
@@ -109,8 +109,7 @@ export function takeSample(trial: Trial): Sample {
     leavesUndefined ||= hash === null || hasUndefined(call.states) || hasUndefined(call.sent);
     return hash;
   });
-  const { place, of, states, messages, reader, step, run } = trial;
-  return { place, of, states, messages, reader, step, run, outcomes, leavesUndefined };
+  return { ...trial, outcomes, leavesUndefined };
 }
 
 function hasUndefined(value: unknown): boolean {
