@@ -3,7 +3,7 @@ import { isCollection } from '../json/collections.ts';
 import { copyJson } from '../json/draft.ts';
 import { assertSurvivesCopy } from '../json/plain-data.ts';
 import type { Observation } from './observation.ts';
-import { asOwnKeys, createProxy, createTarget } from './proxies.ts';
+import { asOwnKeys, createProxy, createTarget, trapChanges } from './proxies.ts';
 import { isSameList, type SlotLists } from './slot-lists.ts';
 import { hasKeys, type Slot } from './slots.ts';
 
@@ -52,8 +52,6 @@ export class GuardedList {
 
   constructor(slot: Slot, run: Observation) {
     this.lists = slot.lists;
-    // An exception would reach the function's `catch` blocks, whose results a cache might keep. The run therefore goes
-    // on, with guards that behave like plain objects and are never used again.
     this.giveUp = () => {
       run.discard(slot, 'copied');
       this.guards.clear();
@@ -66,10 +64,7 @@ export class GuardedList {
       return target;
     };
     this.traps = {
-      defineProperty: (target, key, descriptor) => Reflect.defineProperty(release(target), key, descriptor),
-      deleteProperty: (target, key) => Reflect.deleteProperty(release(target), key),
-      preventExtensions: (target) => Reflect.preventExtensions(release(target)),
-      setPrototypeOf: (target, prototype) => Reflect.setPrototypeOf(release(target), prototype),
+      ...trapChanges(release),
       ownKeys: (target) => {
         // A claim gets the order in which a record was written, so that it fails the comparison with its twin if it
         // relies on that order.

@@ -5,7 +5,7 @@ import { assertSurvivesCopy, isPlainList } from '../json/plain-data.ts';
 import { GuardedList } from './guarded-list.ts';
 import { LazyList } from './lazy-list.ts';
 import type { Observation } from './observation.ts';
-import { asOwnKeys, createProxy, createTarget, trapAll } from './proxies.ts';
+import { asOwnKeys, Imitation } from './proxies.ts';
 import { type Branch, hasKeys, listFields, type Part, ShapeChange, Slot } from './slots.ts';
 
 /**
@@ -51,7 +51,6 @@ export abstract class Handle {
   }
 
   protected abstract reset(): void;
-  /** Must not abort the run, since a function that catches the abort would then read an earlier run's value. */
   protected abstract open(): unknown;
 
   /**
@@ -69,42 +68,43 @@ class BranchHandle extends Handle {
   private readonly branch: Branch;
   private readonly firstField: number;
   private readonly children: Map<string | symbol, Handle>;
-  private readonly proxy: object;
+  private imitation: Imitation;
 
   constructor(branch: Branch, run: Observation, offset: number, parent: BranchHandle | undefined) {
     super(run, parent);
-    const { keys, isList } = branch;
     this.branch = branch;
     this.firstField = offset + listFields(branch)[0]!;
-    const children = new Map<string | symbol, Handle>(
-      keys.map((key, index) => [key, createHandle(branch.children[index]!, run, offset, this)]),
+    this.children = new Map(
+      branch.keys.map((key, index) => [key, createHandle(branch.children[index]!, run, offset, this)]),
     );
-    this.children = children;
-    const abort = () => run.abort();
-    const target = createTarget(isList, abort);
-    if (Array.isArray(target)) target.length = keys.length;
+    this.imitation = this.imitate();
+  }
+
+  private imitate(): Imitation {
+    const { run, children } = this;
+    const { keys, isList } = this.branch;
+    // Has the length and the inherited fields.
+    const blank = isList ? new Array(keys.length) : {};
     const orderKeys = (order: readonly string[]) => (isList ? [...keys, 'length'] : asOwnKeys(order));
     const [sortedKeys, reversedKeys] = [orderKeys(keys), orderKeys(keys.toReversed())];
-    const isInherited = (key: string | symbol) => key !== Symbol.toStringTag && key in target;
-
-    this.proxy = createProxy(target, {
-      ...trapAll(abort),
+    const traps: ProxyHandler<object> = {
       get: (_, key, receiver) => {
         const child = children.get(key);
         if (child) return child.read();
-        if (!(key in target)) run.noteOtherRead(-1);
-        return key === Symbol.toStringTag ? undefined : Reflect.get(target, key, receiver);
+        if (!(key in blank) && key !== Symbol.toStringTag) run.noteOtherRead(-1);
+        return Reflect.get(blank, key, receiver);
       },
       set: (_, key, value, receiver) => {
         if (!run.access) return true;
-        if (receiver !== this.proxy || run.access.isReadOnly) return abort();
         const child = children.get(key);
         // Methods such as `splice` assign the length even if it stays the same.
-        if (!child) return (isList && key === 'length' && value === keys.length) || abort();
-        child.assign(value);
+        const isImitated = child || (isList && key === 'length' && value === keys.length);
+        if (!isImitated || receiver !== imitation.proxy || run.access.isReadOnly)
+          return Reflect.set(imitation.release(), key, value, receiver);
+        child?.assign(value);
         return true;
       },
-      has: (_, key) => children.has(key) || isInherited(key),
+      has: (_, key) => children.has(key) || key in blank,
       ownKeys: () => {
         if (!isList) run.hasSeenOrder = true;
         return run.access?.isReversed ? reversedKeys : sortedKeys;
@@ -112,10 +112,17 @@ class BranchHandle extends Handle {
       getOwnPropertyDescriptor: (_, key) => {
         const child = children.get(key);
         if (child) return { value: child.read(), writable: true, enumerable: true, configurable: true };
-        return key === 'length' ? Reflect.getOwnPropertyDescriptor(target, key) : undefined;
+        return Reflect.getOwnPropertyDescriptor(blank, key);
       },
-      deleteProperty: (_, key) => (!children.has(key) && key !== 'length') || abort(),
+      deleteProperty: (_, key) =>
+        (!children.has(key) && key !== 'length') || Reflect.deleteProperty(imitation.release(), key),
+    };
+    const imitation = new Imitation(isList, traps, () => {
+      run.discard();
+      const values = keys.map((key) => children.get(key)!.read());
+      return isList ? values : Object.fromEntries(keys.map((key, index) => [key, values[index]]));
     });
+    return imitation;
   }
 
   protected reset(): void {
@@ -124,11 +131,12 @@ class BranchHandle extends Handle {
 
   protected open(): unknown {
     this.run.noteOtherRead(this.firstField);
-    return this.proxy;
+    if (this.imitation.isReleased) this.imitation = this.imitate();
+    return this.imitation.proxy;
   }
 
   collect(value: unknown): void {
-    if (value === this.proxy) {
+    if (value === this.imitation.proxy) {
       for (let index = 0; index < this.touchedCount; index++) {
         const child = this.touched[index]!;
         // A child that becomes undefined is absent from then on.
@@ -152,8 +160,7 @@ interface Loan {
 class SlotHandle extends Handle {
   private readonly slot: Slot;
   private readonly field: number;
-  /** Null if the slot holds the state before or after a step, since a question knows only one field. */
-  private readonly list: LazyList | null;
+  private list: LazyList | undefined;
   private readonly guardedList: GuardedList;
   private opened: 'no' | 'whole' | 'guarded' | 'lazily' = 'no';
   /**
@@ -166,7 +173,6 @@ class SlotHandle extends Handle {
     super(run, parent);
     this.slot = slot;
     this.field = offset + slot.field;
-    this.list = offset === 0 ? new LazyList(slot, run) : null;
     this.guardedList = new GuardedList(slot, run);
   }
 
@@ -175,15 +181,17 @@ class SlotHandle extends Handle {
   }
 
   protected open(): unknown {
-    const { run, slot, list } = this;
+    const { run, slot } = this;
     const { access } = run;
     const id = run.vector[this.field]!;
     const value = slot.values.values[id];
     if (!access) return copyJson(value);
     const mode = Array.isArray(value) && access.proxies === 'all' ? access.listModes.get(slot) : 'copied';
-    if (list && !mode) {
+    // A question knows only the slot's own field, and not that of the state after a step.
+    if (!mode && this.field === slot.field) {
       this.opened = 'lazily';
-      return list.open();
+      if (!this.list || this.list.imitation.isReleased) this.list = new LazyList(slot, run);
+      return this.list.open(value as unknown[]);
     }
     run.log.push(this.field);
     if (mode === 'guarded' && !access.needsFrozenLists) {
@@ -211,7 +219,7 @@ class SlotHandle extends Handle {
   collect(value: unknown): void {
     const { run, slot, list } = this;
     const opened = this.stamp === run.stamp ? this.opened : 'no';
-    if (opened === 'lazily' && value === list!.proxy) {
+    if (opened === 'lazily' && value === list!.imitation.proxy) {
       list!.collect();
       return;
     }

@@ -1,8 +1,8 @@
-import { Draft } from '../json/draft.ts';
+import { copyJson, Draft } from '../json/draft.ts';
 import { assertSurvivesCopy } from '../json/plain-data.ts';
 import { LENGTH } from './list-functions.ts';
 import { FIRST_QUESTION, type Observation } from './observation.ts';
-import { createProxy, createTarget, trapAll } from './proxies.ts';
+import { Imitation } from './proxies.ts';
 import { hasKeys, type Slot } from './slots.ts';
 
 /** A run that asks for more elements of a list probably needs them all. */
@@ -10,10 +10,12 @@ const MAX_ASKED_ELEMENTS = 2;
 
 /** Imitates `length`, an index, `push` and `shift` without reading the whole list. */
 export class LazyList {
-  readonly proxy: object;
+  readonly imitation: Imitation;
   private readonly slot: Slot;
   private readonly run: Observation;
-  private oldLength = 0;
+  private readonly lengthQuestion: number;
+  /** The frozen list before the run. */
+  private old: readonly unknown[] = [];
   private shiftCount = 0;
   private pushed: unknown[] = [];
   /** The elements that the run has asked for. A scalar needs no draft. */
@@ -26,63 +28,72 @@ export class LazyList {
   constructor(slot: Slot, run: Observation) {
     this.slot = slot;
     this.run = run;
-    const abort = () => run.abort(slot);
+    this.lengthQuestion = run.lists.findQuestion(slot, LENGTH);
     const list = this;
-    const mayChange = (self: unknown) => (self === this.proxy && run.access?.isReadOnly === false) || abort();
-    function push(this: unknown, ...items: unknown[]): number {
-      if (mayChange(this)) list.pushed.push(...items);
+    const release = () => this.imitation.release();
+    const mayChange = (self: unknown) =>
+      self === this.imitation.proxy && !this.imitation.isReleased && run.access?.isReadOnly === false;
+    function callBuiltIn(name: 'push' | 'shift', self: unknown, items: unknown[]): unknown {
+      release();
+      return Reflect.apply(Array.prototype[name], self, items);
+    }
+    function push(this: unknown, ...items: unknown[]): unknown {
+      if (!mayChange(this)) return callBuiltIn('push', this, items);
+      list.pushed.push(...items);
       return list.length;
     }
     function shift(this: unknown): unknown {
-      if (!mayChange(this) || list.length === 0) return undefined;
-      const first = list.elementAt(0);
-      list.shiftCount += 1;
+      const first = mayChange(this) ? list.elementAt(0) : undefined;
+      // Asking for the element may have released the list.
+      if (!mayChange(this)) return callBuiltIn('shift', this, []);
+      if (list.length > 0) list.shiftCount += 1;
       return first;
     }
-    this.proxy = createProxy(createTarget(/* isList */ true, abort), {
-      ...trapAll(abort),
-      has: abort,
-      ownKeys: () => abort() || ['length'],
-      getOwnPropertyDescriptor: (target, key) => abort() || Reflect.getOwnPropertyDescriptor(target, key),
+    const traps: ProxyHandler<object> = {
+      has: (_, key) => Reflect.has(release(), key),
+      ownKeys: () => Reflect.ownKeys(release()),
+      getOwnPropertyDescriptor: (_, key) => Reflect.getOwnPropertyDescriptor(release(), key),
       get: (_, key) => {
         if (key === 'length') return this.length;
         if (key === 'push') return push;
         if (key === 'shift') return shift;
         if (typeof key === 'string' && `${Number(key) >>> 0}` === key) return this.elementAt(Number(key));
         // These methods use only the length and an index.
-        if (key !== 'at' && key !== Symbol.iterator) abort();
-        return Reflect.get(Array.prototype, key);
+        return Reflect.get(key === 'at' || key === Symbol.iterator ? Array.prototype : release(), key);
       },
+    };
+    this.imitation = new Imitation(/* isList */ true, traps, () => {
+      run.discard(slot);
+      const whole = copyJson(this.old) as unknown[];
+      for (const { index, value } of this.elements) whole[index] = value;
+      return whole.concat(this.pushed).slice(this.shiftCount);
     });
   }
 
   private get length(): number {
-    return this.oldLength - this.shiftCount + this.pushed.length;
+    return this.old.length - this.shiftCount + this.pushed.length;
   }
 
-  open(): object {
-    this.oldLength = this.ask(LENGTH) as number;
+  open(list: readonly unknown[]): object {
+    this.run.log.push(FIRST_QUESTION - this.lengthQuestion);
+    this.old = list;
     this.shiftCount = 0;
     if (this.pushed.length > 0) this.pushed = [];
     if (this.elements.length > 0) this.elements = [];
-    return this.proxy;
-  }
-
-  private ask(index: number): unknown {
-    const { lists, log, vector } = this.run;
-    const question = lists.findQuestion(this.slot, index);
-    log.push(FIRST_QUESTION - question);
-    return lists.questions[question]!.answers.values[lists.answer(question, vector)];
+    return this.imitation.proxy;
   }
 
   private elementAt(position: number): unknown {
+    const { old, run } = this;
     const index = position + this.shiftCount;
-    if (index >= this.oldLength) return this.pushed[index - this.oldLength];
+    if (index >= old.length) return this.pushed[index - old.length];
     for (const known of this.elements) if (known.index === index) return known.value;
-    const { access } = this.run;
-    if (this.elements.length === MAX_ASKED_ELEMENTS || !access) return this.run.abort(this.slot);
-    const original = this.ask(index);
-    this.run.hasSeenOrder ||= hasKeys(original);
+    const { access } = run;
+    if (this.elements.length === MAX_ASKED_ELEMENTS || !access)
+      return Reflect.get(this.imitation.release(), position);
+    run.log.push(FIRST_QUESTION - run.lists.findQuestion(this.slot, index));
+    const original = old[index];
+    run.hasSeenOrder ||= hasKeys(original);
     const draft = typeof original === 'object' ? new Draft(original, access.isReversed) : undefined;
     const value = draft ? draft.value : original;
     this.elements.push({ index, value, draft });
@@ -92,7 +103,7 @@ export class LazyList {
   collect(): void {
     const { run, slot, shiftCount, pushed } = this;
     for (const { index, draft } of this.elements)
-      if (index >= shiftCount && draft?.validateWrites()) run.abort(slot);
+      if (index >= shiftCount && draft?.validateWrites()) run.discard(slot);
     if (shiftCount === 0 && pushed.length === 0) return;
     for (const item of pushed) if (typeof item === 'object' && item !== null) assertSurvivesCopy(item);
     run.write(slot.field, ~run.lists.findChange(slot, shiftCount, pushed));

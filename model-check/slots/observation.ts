@@ -1,7 +1,8 @@
 /**
  * Observes what one run of a function reads and writes. The function gets a proxy for each branch and each list, and a
- * plain value for any other slot. A proxy sees every use. If that use is more than it can imitate, it aborts the run,
- * which is then made again with fewer proxies.
+ * plain value for any other slot. A proxy sees every use. If that use is more than it can imitate, the proxy behaves like
+ * a plain value from then on, and the run is *discarded*: it finishes, and is then made again with fewer proxies. An
+ * exception could end the run sooner, but would reach the function's `catch` blocks, whose results a cache might keep.
  */
 
 import { mix } from '../containers/bits.ts';
@@ -27,8 +28,6 @@ export interface Access {
 /** In the log of a run, a field stands for itself, and a question for this number less its own number. */
 export const FIRST_QUESTION = -3;
 
-const ABORT = new Error('the run cannot be observed, and is made again');
-
 /** The state of the current run, which all handles share. */
 export class Observation {
   readonly lists: ListFunctions;
@@ -42,8 +41,8 @@ export class Observation {
   /** The first `guardedCount` elements are the lists that the run has opened. */
   readonly guardedLists: { assertUnchanged(): void }[] = [];
   guardedCount = 0;
-  isAborted = false;
-  /** Whether the abort has changed `access`, without which the next run would be aborted again. */
+  isDiscarded = false;
+  /** Whether discarding the run has changed `access`, without which the next run would be discarded too. */
   hasFewerProxies = false;
   /** Whether the run could have noticed the order of keys. */
   hasSeenOrder = false;
@@ -61,7 +60,7 @@ export class Observation {
     this.log.length = 0;
     this.writes.length = 0;
     this.guardedCount = 0;
-    this.isAborted = false;
+    this.isDiscarded = false;
     this.hasFewerProxies = false;
     this.hasSeenOrder = false;
     this.otherReads = 1;
@@ -80,15 +79,12 @@ export class Observation {
     return mix(hash, 0);
   }
 
-  /** Ends the run, unless it has ended already and a timer is using its proxies. */
-  abort(list?: Slot): false {
-    if (!this.access) return false;
-    this.discard(list, 'guarded');
-    throw ABORT;
-  }
-
-  /** Has the run made again with fewer proxies, also if the function catches an abort. */
-  discard(list: Slot | undefined, mode: ListMode): void {
+  /**
+   * Has the run made again, unless it has ended already and a timer is using its proxies.
+   *
+   * @param list the slot whose list the next run gets in this `mode`. Without it, the next run gets no proxy at all.
+   */
+  discard(list?: Slot, mode: ListMode = 'guarded'): void {
     const { access } = this;
     if (!access) return;
     if (!list) {
@@ -98,7 +94,7 @@ export class Observation {
       this.hasFewerProxies = true;
       access.listModes.set(list, mode);
     }
-    this.isAborted = true;
+    this.isDiscarded = true;
   }
 
   write(field: number, value: number): void {

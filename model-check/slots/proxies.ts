@@ -26,14 +26,42 @@ export const createTarget = (isList: boolean, onInspect: () => void): object =>
     configurable: true,
   });
 
-/** Returns the traps for all uses that a handle does not imitate. */
-export const trapAll = (abort: () => false): ProxyHandler<object> => ({
-  set: abort,
-  defineProperty: abort,
-  deleteProperty: abort,
-  preventExtensions: abort,
-  setPrototypeOf: abort,
+/** Returns the traps for the changes that a proxy does not imitate. Each is made on the target that `release` returns. */
+export const trapChanges = (release: (target: object) => object): ProxyHandler<object> => ({
+  set: (target, key, value, receiver) => Reflect.set(release(target), key, value, receiver),
+  defineProperty: (target, key, descriptor) => Reflect.defineProperty(release(target), key, descriptor),
+  deleteProperty: (target, key) => Reflect.deleteProperty(release(target), key),
+  preventExtensions: (target) => Reflect.preventExtensions(release(target)),
+  setPrototypeOf: (target, prototype) => Reflect.setPrototypeOf(release(target), prototype),
 });
+
+/** A proxy for a value that is built only if a run does more than the traps can imitate. */
+export class Imitation {
+  readonly proxy: object;
+  isReleased = false;
+  private readonly target: object;
+  private readonly traps: ProxyHandler<object>;
+  private readonly onRelease: () => object;
+
+  /** @param onRelease discards the run, and returns the value as the run has left it so far */
+  constructor(isList: boolean, traps: ProxyHandler<object>, onRelease: () => object) {
+    const release = () => this.release();
+    this.target = createTarget(isList, release);
+    this.traps = { ...trapChanges(release), ...traps };
+    this.proxy = createProxy(this.target, this.traps);
+    this.onRelease = onRelease;
+  }
+
+  /** Turns the proxy into the plain value, and returns its target. Later runs need a new imitation. */
+  release(): object {
+    const { target, traps } = this;
+    if (this.isReleased) return target;
+    this.isReleased = true;
+    for (const name of Object.keys(traps)) Reflect.deleteProperty(traps, name);
+    Reflect.deleteProperty(target, Symbol.toStringTag);
+    return Object.defineProperties(target, Object.getOwnPropertyDescriptors(this.onRelease()));
+  }
+}
 
 /** Returns the keys as a record lists them that has got them in this order. Integers come first in any case. */
 export const asOwnKeys = (keys: readonly string[]): string[] =>

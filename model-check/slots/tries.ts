@@ -364,11 +364,11 @@ export class Tries {
       const { proxies } = trie;
       try {
         const result = this.runOnce(trie);
-        if (!observation.isAborted && (used.size === 0 || (proxies === 'none' && isOnlyCloning(used))))
+        if (!observation.isDiscarded && (used.size === 0 || (proxies === 'none' && isOnlyCloning(used))))
           return result;
       } catch (error) {
         if (
-          !observation.isAborted &&
+          !observation.isDiscarded &&
           (error instanceof ShapeChange || proxies === 'none') &&
           isOnlyCloning(used)
         )
@@ -378,7 +378,7 @@ export class Tries {
       }
       if (!isOnlyCloning(used)) reuse.refuteForHostCall(trie.routine.place);
       // A proxy may have caused the exception, as it does in `structuredClone`.
-      if (!observation.isAborted) trie.proxies = proxies === 'all' ? 'branches' : 'none';
+      if (!observation.isDiscarded) trie.proxies = proxies === 'all' ? 'branches' : 'none';
       // The function has kept a proxy from an earlier run, for example in a cache.
       else if (!observation.hasFewerProxies) reuse.refute();
     }
@@ -397,7 +397,7 @@ export class Tries {
     for (let index = 0; index < actors.length; index++)
       states[index] = trie.proxies === 'none' ? this.readAll(actors[index]!, trie) : handles[index]!.read();
     const result = routine.run(states, this.context);
-    if (observation.isAborted || result < 0) return result;
+    if (observation.isDiscarded || result < 0) return result;
     if (isReadOnly && !isReversed)
       for (let index = 0; index < observation.guardedCount; index++)
         observation.guardedLists[index]!.assertUnchanged();

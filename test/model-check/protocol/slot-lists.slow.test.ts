@@ -255,6 +255,33 @@ test('a guard throws nothing that a cache could take for a result', async () => 
   expect([counterexample, distinctStates]).toEqual([undefined, 42]);
 });
 
+test.each<[string, (self: Any) => unknown]>([
+  ['a method of a list', ({ jobs }) => jobs.includes(1) || jobs.length < 9],
+  ['the third element of a list', ({ jobs }) => (jobs[0] ?? 0) + (jobs[1] ?? 0) + (jobs[2] ?? 0) < 9],
+  ['the keys of a list', ({ jobs }) => Object.keys(jobs).length === jobs.length],
+  ['a new field of a record', ({ limits }) => Object.assign(limits, { spare: 1 }) && delete limits.spare],
+  ['a longer tuple', ({ pair }) => pair.push(2) === 3 && pair.pop() === 2 && pair[1] === 1],
+])('a cache does not keep the result of a catch around %s', async (_, use) => {
+  const cache = new Map();
+  const isValid = (self: Any) =>
+    cache.getOrInsertComputed(self.count, () => {
+      try {
+        return use(self);
+      } catch {
+        return false;
+      }
+    });
+  const work = (self: Any) => {
+    if (self.jobs.length < 3) self.jobs.push(1);
+    else if (!isValid(self)) self.isBad = true;
+    else if (self.count < 400) self.count++;
+  };
+  const state = { jobs: [], limits: { most: 1 }, pair: [0, 1], count: 0, isBad: false };
+  const design = alone({ state, steps: { work } }, ({ isBad }) => !isBad);
+  const { counterexample, distinctStates } = await checkTuned(design, ONLY_TRIES);
+  expect([counterexample, distinctStates]).toEqual([undefined, 404]);
+});
+
 test('a cache that keeps a guard ends the reuse', async () => {
   const refute = vi.spyOn(Reuse.prototype, 'refute');
   const cache = new Map();
