@@ -16,6 +16,9 @@ const MAX_GUARDS = 4096;
 /** A claim may read the records in pairs. In a longer list, those reads cost more on guards than a twin does. */
 const MAX_RECORDS_OF_CLAIM = 16;
 
+/** The number of lists for which the guards of the elements are remembered. It is a power of two. */
+const RECENT_LISTS = 1024;
+
 /** Stands for an element that is a record. */
 interface Guard {
   readonly elementId: number;
@@ -26,6 +29,12 @@ interface Guard {
   /** The guard for an equal element in the same list, which must not be identical. */
   next: Guard | undefined;
   isWritten: boolean;
+}
+
+/** The id of a list, and what stands for its elements. */
+interface Opening {
+  readonly id: number;
+  readonly elements: readonly unknown[];
 }
 
 /**
@@ -45,9 +54,9 @@ export class GuardedList {
   /** How often the latest run has listed the keys of a guard. */
   private listings = 0;
   private openings = 0;
-  /** The id of the list that was opened last, and what stands for its elements. */
-  private id = -1;
-  private opened: readonly unknown[] = [];
+  /** Indexed by the low bits of the id. */
+  private recent: (Opening | undefined)[] = [];
+  private opened: Opening = { id: -1, elements: [] };
   private lent: unknown[] = [];
 
   constructor(slot: Slot, run: Observation) {
@@ -56,7 +65,7 @@ export class GuardedList {
       run.discard(slot, 'copied');
       this.guards.clear();
       this.guardsByProxy.clear();
-      this.id = -1;
+      this.recent = [];
     };
     const release = (target: object): object => {
       this.giveUp();
@@ -94,22 +103,31 @@ export class GuardedList {
       guard.target[key] = old;
       guard.isWritten = false;
     }
-    if (id !== this.id) {
-      const opened = [...list];
-      this.openings += 1;
-      for (let index = 0; index < opened.length; index++) {
-        const element = opened[index];
-        if (typeof element !== 'object' || element === null) continue;
-        if (this.guardsByProxy.size >= MAX_GUARDS) return this.openCopy(list);
-        const elementId = this.lists.idOfElement(element);
-        if (!this.guards.has(elementId) && !hasOnlyRecords(element)) return this.openCopy(list);
-        opened[index] = this.findProxy(elementId);
-      }
-      this.id = id;
-      this.opened = opened;
+    let opening = this.recent[id & (RECENT_LISTS - 1)];
+    if (opening?.id !== id) {
+      const elements = this.guardElements(list);
+      if (!elements) return this.openCopy(list);
+      opening = { id, elements };
+      this.recent[id & (RECENT_LISTS - 1)] = opening;
     }
-    this.lent = this.opened.slice();
+    this.opened = opening;
+    this.lent = opening.elements.slice();
     return this.lent;
+  }
+
+  /** Returns undefined if an element cannot get a guard. */
+  private guardElements(list: readonly unknown[]): unknown[] | undefined {
+    const elements = [...list];
+    this.openings += 1;
+    for (let index = 0; index < elements.length; index++) {
+      const element = elements[index];
+      if (typeof element !== 'object' || element === null) continue;
+      if (this.guardsByProxy.size >= MAX_GUARDS) return undefined;
+      const elementId = this.lists.idOfElement(element);
+      if (!this.guards.has(elementId) && !hasOnlyRecords(element)) return undefined;
+      elements[index] = this.findProxy(elementId);
+    }
+    return elements;
   }
 
   private openCopy(list: readonly unknown[]): unknown[] {
@@ -119,7 +137,7 @@ export class GuardedList {
 
   /** Discards the run of a claim that has changed the list. The frozen list that it gets next refuses that change. */
   assertUnchanged(): void {
-    if (!isSameList(this.lent, this.opened)) this.giveUp();
+    if (!isSameList(this.lent, this.opened.elements)) this.giveUp();
   }
 
   private findProxy(elementId: number): object {
@@ -160,16 +178,15 @@ export class GuardedList {
    * @throws TypeError if an element is no value, or if a copy would lose a part of it
    */
   close(list: readonly unknown[]): number {
-    const { lists } = this;
-    if (this.writes.length === 0 && isSameList(list, this.opened)) return this.id;
-    const tuple: number[] = [];
+    const { lists, opened } = this;
+    if (this.writes.length === 0 && isSameList(list, opened.elements)) return opened.id;
+    const tuple = new Array<number>(list.length);
     for (let index = 0; index < list.length; index++) {
       const element = list[index];
-      tuple.push(
+      tuple[index] =
         typeof element === 'object' && element !== null
           ? this.idOfObject(element)
-          : lists.idOfElement(element),
-      );
+          : lists.idOfElement(element);
     }
     return lists.idOf(tuple);
   }

@@ -186,7 +186,7 @@ class SlotHandle extends Handle {
     const id = run.vector[this.field]!;
     const value = slot.values.values[id];
     if (!access) return copyJson(value);
-    const mode = Array.isArray(value) && access.proxies === 'all' ? access.listModes.get(slot) : 'copied';
+    const mode = Array.isArray(value) && access.proxies === 'all' ? access.listModes[slot.field] : 'copied';
     // A question knows only the slot's own field, and not that of the state after a step.
     if (!mode && this.field === slot.field) {
       this.opened = 'lazily';

@@ -20,8 +20,8 @@ export interface Access {
   readonly needsFrozenLists: boolean;
   /** Whether it gets writable copies with the keys in reverse order, as in the test of purity. */
   readonly isReversed: boolean;
-  /** The slots whose lists it gets as a whole. */
-  readonly listModes: Map<Slot, ListMode>;
+  /** How it gets each list that it needs as a whole, indexed by the field of the slot. */
+  readonly listModes: (ListMode | undefined)[];
   proxies: 'all' | 'branches' | 'none';
 }
 
@@ -90,9 +90,9 @@ export class Observation {
     if (!list) {
       this.hasFewerProxies ||= access.proxies !== 'none';
       access.proxies = 'none';
-    } else if (access.listModes.get(list) !== mode && access.listModes.get(list) !== 'copied') {
+    } else if (access.listModes[list.field] !== mode && access.listModes[list.field] !== 'copied') {
       this.hasFewerProxies = true;
-      access.listModes.set(list, mode);
+      access.listModes[list.field] = mode;
     }
     this.isDiscarded = true;
   }

@@ -112,7 +112,7 @@ export class Tries {
       isReadOnly: routine.isReadOnly,
       needsFrozenLists: routine.needsFrozenLists ?? false,
       isReversed: false,
-      listModes: new Map(),
+      listModes: [],
       proxies: 'all',
       routine,
       start: 0,
