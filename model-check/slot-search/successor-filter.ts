@@ -4,6 +4,8 @@ import type { Layout } from '../states/layout.ts';
 
 /** log2 of the number of remembered states. */
 const RECENT_BITS = 15;
+/** A packed state with at most this many bits is its own index in a table of bits, which needs no hash. */
+const SMALL_STATE_BITS = 22;
 
 /**
  * Packs successors, and recognizes most of those that have been found before. Nearly all steps lead to a known state,
@@ -19,6 +21,7 @@ export class SuccessorFilter {
   /** For each field and each of its values, the packed state that has only this value. */
   private readonly packedValues: readonly IntArray[];
   private readonly recent: Int32Array;
+  private readonly smallStates = new Int32Array(1 << (SMALL_STATE_BITS - 5));
 
   constructor(layout: Layout, recordWords: number) {
     this.layout = layout;
@@ -29,7 +32,8 @@ export class SuccessorFilter {
   }
 
   get bytes(): number {
-    return this.packedValues.reduce((sum, { data }) => sum + data.byteLength, this.recent.byteLength);
+    const tableBytes = this.recent.byteLength + this.smallStates.byteLength;
+    return this.packedValues.reduce((sum, { data }) => sum + data.byteLength, tableBytes);
   }
 
   /**
@@ -43,7 +47,7 @@ export class SuccessorFilter {
     vector: Int32Array,
     current: Int32Array,
   ): 'known' | 'packed' | 'too wide' {
-    const { record, recent, words } = this;
+    const { record, words } = this;
     // Most states have only two words, which are therefore kept out of the loops.
     let low = current[0]!;
     let high = current[1]!;
@@ -59,18 +63,34 @@ export class SuccessorFilter {
       high ^= data[offset + 1]!;
       for (let word = 2; word < words; word++) record[word]! ^= data[offset + word]!;
     }
+    record[0] = low;
+    record[1] = high;
+    const isSmall = words === 2 && high === 0 && low >>> SMALL_STATE_BITS === 0;
+    return (isSmall ? this.addSmall(low) : this.addRecent()) ? 'packed' : 'known';
+  }
 
+  /** Returns whether the state is new. */
+  private addSmall(state: number): boolean {
+    const { smallStates } = this;
+    const word = smallStates[state >>> 5]!;
+    smallStates[state >>> 5] = word | (1 << state);
+    return (word & (1 << state)) === 0;
+  }
+
+  /** Returns whether the state in `record` may be new. */
+  private addRecent(): boolean {
+    const { record, recent, words } = this;
+    const low = record[0]!;
+    const high = record[1]!;
     let hash = mix(low, high);
     for (let word = 2; word < words; word++) hash = mix(hash, record[word]!);
     const entry = (mix(hash, 0) >>> (32 - RECENT_BITS)) * words;
     // The state whose words are all 0 belongs in the first entry, and looks like an unused entry.
     let isKnown = recent[entry] === low && recent[entry + 1] === high && entry > 0;
     for (let word = 2; isKnown && word < words; word++) isKnown = recent[entry + word] === record[word];
-    if (isKnown) return 'known';
-    record[0] = low;
-    record[1] = high;
+    if (isKnown) return false;
     for (let word = 0; word < words; word++) recent[entry + word] = record[word]!;
-    return 'packed';
+    return true;
   }
 
   private addValues(field: number, lastValue: number): boolean {

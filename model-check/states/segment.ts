@@ -123,7 +123,7 @@ export class Segment {
   }
 
   private scaledHash(key: Int32Array): number {
-    return Math.imul(key[0]! & HASH_MASK, this.shape.scale);
+    return (key[0]! & HASH_MASK) * this.shape.scale;
   }
 
   private homeOf(key: Int32Array): number {
@@ -148,8 +148,8 @@ export class Segment {
   private setHead(slot: number, head: number): void {
     if (head >>> HASH_BITS >= CROWDED_DISTANCE) this.isCrowded = true;
     const { entryBytes, droppedBits } = this.shape;
-    this.view.setUint16(slot * entryBytes, head >>> droppedBits, true);
-    this.view.setUint16(slot * entryBytes + 2 - droppedBits / 8, head >>> 16, true);
+    this.view.setInt16(slot * entryBytes, head >>> droppedBits, true);
+    this.view.setInt16(slot * entryBytes + 2 - droppedBits / 8, head >>> 16, true);
   }
 }
 
