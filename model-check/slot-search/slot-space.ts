@@ -12,7 +12,7 @@ import type { Any } from '../protocol/parts/types.ts';
 import { type Reuse, ReuseRefuted } from '../purity/reuse.ts';
 import { assertValueAroundProxies } from '../slots/proxies.ts';
 import { ShapeChange, Slots } from '../slots/slots.ts';
-import { swapChanges, type Trie, Tries } from '../slots/tries.ts';
+import { type Routine, swapChanges, type Trie, Tries } from '../slots/tries.ts';
 import type { Clause, Fact, Predicate, Property } from '../system/system.ts';
 import { OrderDependence } from '../system/system-error.ts';
 import { type AnySystem, findActors, type Handler } from './translation.ts';
@@ -66,9 +66,8 @@ export class SlotSpace {
     for (const distinct of copies) this.slots.addActor([...distinct.values()]);
     this.width = this.slots.width + 1;
     this.tries = new Tries(this.slots, reuse);
-    this.tries.onRun = (trie, course, vector) => this.witnesses.add(trie, course, vector);
     this.handlerTries = handlers.map(({ actors, runs }) =>
-      this.tries.add({
+      this.addTrie({
         place: runs.description,
         actors,
         isReadOnly: false,
@@ -79,6 +78,10 @@ export class SlotSpace {
         },
       }),
     );
+  }
+
+  private addTrie(routine: Routine): Trie {
+    return this.tries.add(this.witnesses.watch(routine));
   }
 
   /** @throws ShapeChange */
@@ -265,7 +268,7 @@ export class SlotSpace {
       facts.flatMap(({ of }) => of),
     );
     if (facts.length === 1 && !comparesStates && listsWholeStates(facts[0]!))
-      return this.tries.add({ place, actors, isReadOnly: true, run: (states) => (test([states]) ? 1 : 0) });
+      return this.addTrie({ place, actors, isReadOnly: true, run: (states) => (test([states]) ? 1 : 0) });
     const readFacts = comparesStates ? [...facts, ...facts] : facts;
     const run = (states: unknown[]) => {
       const values = new Array<unknown>(readFacts.length);
@@ -281,7 +284,7 @@ export class SlotSpace {
     };
     const allActors = comparesStates ? [...actors, ...actors.map((actor) => ~actor)] : actors;
     // The review runs each view on frozen states, and a claim about a step may compare lists by identity.
-    return this.tries.add({ place, actors: allActors, isReadOnly: true, needsFrozenLists: true, run });
+    return this.addTrie({ place, actors: allActors, isReadOnly: true, needsFrozenLists: true, run });
   }
 }
 

@@ -1,11 +1,10 @@
-import type { Trie } from '../slots/tries.ts';
+import type { Routine } from '../slots/tries.ts';
 import { EvenSample } from './even-sample.ts';
 
 /** These limits bound the memory. Further courses share the samples. */
-const MAX_COURSES = 4096;
+const COURSE_BITS = 12;
 const MAX_WITNESSES_PER_COURSE = 64;
 
-const createGroups = () => new Map<number, EvenSample>();
 const createGroup = () => new EvenSample(MAX_WITNESSES_PER_COURSE);
 
 /**
@@ -13,22 +12,28 @@ const createGroup = () => new EvenSample(MAX_WITNESSES_PER_COURSE);
  * the course of that run, so that a rare branch is not lost among the many values that a common branch reads.
  */
 export class Witnesses {
-  private readonly byPlace = new Map<string, Map<number, EvenSample>>();
+  /** The groups of each function, keyed by the hash of the course. */
+  private readonly functions: { readonly place: string; readonly groups: Map<number, EvenSample> }[] = [];
 
-  add({ routine }: Trie, course: number, vector: Int32Array): void {
-    this.byPlace
-      .getOrInsertComputed(routine.place, createGroups)
-      .getOrInsertComputed((course >>> 0) % MAX_COURSES, createGroup)
-      .offer(vector);
+  /** Returns a routine whose witnesses are kept. */
+  watch(routine: Routine): Routine {
+    const groups = new Map<number, EvenSample>();
+    this.functions.push({ place: routine.place, groups });
+    const onRun = (course: number, vector: Int32Array) => {
+      const key = course >>> (32 - COURSE_BITS);
+      (groups.get(key) ?? groups.getOrInsertComputed(key, createGroup)).offer(vector);
+    };
+    return { ...routine, onRun };
   }
 
   clear(): void {
-    this.byPlace.clear();
+    for (const { groups } of this.functions) groups.clear();
   }
 
   /** Returns up to `count` distinct witnesses of the function at `place`. The courses take turns, rare ones first. */
   select(place: string, count: number): Int32Array[] {
-    const groups = [...(this.byPlace.get(place)?.values() ?? [])]
+    const groups = this.functions
+      .flatMap((each) => (each.place === place ? [...each.groups.values()] : []))
       .map(({ vectors }) => vectors)
       .sort((first, second) => first.length - second.length);
     const selected = new Map<string, Int32Array>();

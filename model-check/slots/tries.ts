@@ -38,6 +38,8 @@ export interface Routine {
   readonly needsFrozenLists?: boolean;
   /** Returns any integer. If it is negative, the writes of the run are dropped. */
   run(states: unknown[], context: RunContext): number;
+  /** Is told of each run that its trie has lacked, with the hash of the run's course. */
+  onRun?(course: number, vector: Int32Array): void;
 }
 
 /** The trie of one routine. */
@@ -74,8 +76,6 @@ const MAX_LEAVES_PER_CALL = 1_000_000;
 export class Tries {
   /** The leaves that the latest call of `follow` has reached, in the order of their options. */
   readonly leaves = new IntArray();
-  /** Is told of each run that a trie has lacked. */
-  onRun: ((trie: Trie, course: number, vector: Int32Array) => void) | undefined;
   readonly slots: Slots;
   private readonly reuse: Reuse;
   private code = new IntArray();
@@ -236,7 +236,7 @@ export class Tries {
     while (indexes.length > 0) indexes.pop();
     for (let call = 1; call <= depth; call++) indexes.push(this.options[call]!);
     const result = this.observe(trie);
-    if (!trie.isReversed) this.onRun?.(trie, this.observation.hashCourse(), this.vector);
+    if (!trie.isReversed) trie.routine.onRun?.(this.observation.hashCourse(), this.vector);
     const { log, writes, hasSeenOrder } = this.observation;
     if (hasSeenOrder) trie.orderedRuns = (trie.orderedRuns + this.hashRun(result)) | 0;
     // No other state has the same values in all slots, so such a run would never be looked up again.
