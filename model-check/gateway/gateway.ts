@@ -133,8 +133,8 @@ export class ValidatingGateway {
   wrapFunction(callee: Callee): WrappedFunction {
     const record = this.callLog.createRecorder(callee);
     const replayLog = callee.skipsDigest ? null : this.replayLog;
-    const { call: callAndValidate, isTransition, keepsOrder } = callee;
-    const counts = { calls: 0, nextRecorded: 1 };
+    const { call: callAndValidate, isTransition, isViolation, keepsOrder } = callee;
+    const counts = { calls: 0, nextRecorded: 1, violations: 0 };
     const createCaller = (makesCopy: boolean): WrappedFunction => {
       const call = (...args: readonly unknown[]) => {
         noteSystemCall();
@@ -148,10 +148,13 @@ export class ValidatingGateway {
         }
         if (++counts.calls === counts.nextRecorded)
           counts.nextRecorded = record(counts.calls, args, response);
+        // The verdict rests on this call.
+        else if (isViolation && response !== undefined && counts.violations++ === 0)
+          record(counts.calls, args, response);
         return response;
       };
       const respond = callee.takesOnlyState ? memoizeByState(call) : call;
-      return replayLog ? (...args) => replayLog.addResponse(respond(...args), callee.isViolation) : respond;
+      return replayLog ? (...args) => replayLog.addResponse(respond(...args), isViolation) : respond;
     };
 
     const wrapped = createCaller(/* makesCopy */ true);

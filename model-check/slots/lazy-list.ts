@@ -18,7 +18,7 @@ export class LazyList {
   private old: readonly unknown[] = [];
   private shiftCount = 0;
   private pushed: unknown[] = [];
-  /** The elements that the run has asked for. A scalar needs no draft. */
+  /** The elements that the run has asked for. A claim gets the frozen element, as it does in the general search. */
   private elements: {
     readonly index: number;
     readonly value: unknown;
@@ -94,7 +94,8 @@ export class LazyList {
     run.log.push(FIRST_QUESTION - run.lists.findQuestion(this.slot, index));
     const original = old[index];
     run.hasSeenOrder ||= hasKeys(original);
-    const draft = typeof original === 'object' ? new Draft(original, access.isReversed) : undefined;
+    const needsDraft = typeof original === 'object' && (!access.isReadOnly || access.isReversed);
+    const draft = needsDraft ? new Draft(original, access.isReversed) : undefined;
     const value = draft ? draft.value : original;
     this.elements.push({ index, value, draft });
     return value;

@@ -31,11 +31,11 @@ export function toSystemError(describeContext: () => string, error: unknown): Sy
 /** Says that a function is not pure. A second search must not follow, because hidden state may look pure by then. */
 export class ImpureFunction extends SystemError {}
 
-/** Says that a call has another result if the keys of its arguments are in reverse order. */
+/** Says that a call has another result if the keys of its arguments are in another order. */
 export class OrderDependence extends SystemError {
   constructor(call: string) {
     super(
-      `${call}: the result depends on the order of an object's keys; equal values must give the same result, so sort what Object.keys, Object.values or Object.entries returns, and what a Set or a Map lists`,
+      `${call}: the result depends on the order of an object's keys; equal values must give the same result, so sort what Object.keys, Object.values or Object.entries returns, and what a Set or a Map lists, and compare records with isDeepStrictEqual instead of JSON.stringify`,
     );
   }
 }

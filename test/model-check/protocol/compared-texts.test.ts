@@ -1,0 +1,67 @@
+/** A stored record and a handler's copy of it differ in the order of their keys, which must not decide a verdict. */
+import { isDeepStrictEqual } from 'node:util';
+import { describe, expect, test } from 'vitest';
+import { check } from '../../../model-check/index.ts';
+import type { Any } from '../untyped.ts';
+import { actor, always, system } from './helpers.ts';
+
+const ORDER = "depends on the order of an object's keys";
+const createEntry = () => ({ term: 1, command: 'x' });
+const haveSameText = (first: unknown, second: unknown) => JSON.stringify(first) === JSON.stringify(second);
+
+type Comparison = (original: unknown, copy: unknown) => boolean;
+
+/** The entry is copied after `delay` steps, so that only a few late calls of the property see both. */
+function inOneActor(delay: number, holds: Comparison) {
+  const step = (self: Any) => {
+    if (self.time < delay) self.time++;
+    else if (self.log.length === 0) self.log.push(createEntry());
+    else if (self.backup.length === 0) self.backup.push({ ...self.log[0] });
+  };
+  const node = actor('node', { state: { time: 0, log: [], backup: [] }, steps: { step } });
+  const compare = ({ time, log, backup }: Any) => time < delay || !backup[0] || holds(log[0], backup[0]);
+  return system('backup', { actors: [node], properties: [always('entries', [node], compare)] });
+}
+
+function inTwoActors(delay: number, holds: Comparison) {
+  const step = (self: Any, send: Any) => {
+    if (self.time < delay) self.time++;
+    else if (self.log.length === 0) {
+      self.log.push(createEntry());
+      send('follower', { type: 'append', entry: self.log[0] });
+    }
+  };
+  const leader = actor('leader', { state: { time: 0, log: [] }, steps: { step } });
+  const append = (self: Any, { entry }: Any) => {
+    self.log = [entry];
+  };
+  const follower = actor('follower', { state: { log: [] }, receive: { append } });
+  const compare = (first: Any, second: Any) => !second.log[0] || holds(first.log[0], second.log[0]);
+  const actors = [leader, follower];
+  return system('replication', { actors, properties: [always('entries', actors, compare)] });
+}
+
+describe.each([
+  ['without messages', inOneActor],
+  ['with messages', inTwoActors],
+])('in a design %s', (_, createDesign) => {
+  test.each([0, 3000])('texts that differ are refused instead of reported, after %i steps', async (delay) => {
+    await expect(check(createDesign(delay, haveSameText))).rejects.toThrow(ORDER);
+  });
+
+  test('a property does not hold because the texts differ', async () => {
+    const design = createDesign(0, (original, copy) => !haveSameText(original, copy));
+    await expect(check(design)).rejects.toThrow(ORDER);
+  });
+
+  test('a comparison of values gets its verdict', async () => {
+    expect((await check(createDesign(0, isDeepStrictEqual))).verdict).toBe('holds');
+    const design = createDesign(0, (original, copy) => !isDeepStrictEqual(original, copy));
+    expect((await check(design)).verdict).toBe('violated');
+  });
+});
+
+test('a design without messages is also refused if the texts make a property hold in one late state', async () => {
+  const design = inOneActor(3000, (original, copy) => !haveSameText(original, copy));
+  await expect(check(design)).rejects.toThrow(ORDER);
+});
