@@ -32,6 +32,12 @@ export class IntArray {
     return index < this.length ? this.data[index]! : 0;
   }
 
+  includes(value: number): boolean {
+    const { data, length } = this;
+    for (let index = 0; index < length; index++) if (data[index] === value) return true;
+    return false;
+  }
+
   /** Sets the element at `index`, and extends the array if `index` is beyond the end. */
   put(index: number, value: number): void {
     if (index >= this.data.length) this.grow(index + 1);

@@ -61,22 +61,27 @@ export abstract class Handle {
   abstract collect(value: unknown): void;
 }
 
-class BranchHandle extends Handle {
+export class BranchHandle extends Handle {
   /** The children that the run has read or assigned. */
   readonly touched: Handle[] = [];
   touchedCount = 0;
   private readonly branch: Branch;
   private readonly firstField: number;
   private readonly children: Map<string | symbol, Handle>;
+  private readonly childList: readonly Handle[];
   private imitation: Imitation;
+  /** The entry of the log for a listing of the keys, once a handler has listed them. */
+  private listing: number | undefined;
+  /** Records with the keys in sorted and in reverse order, and the copy that was lent last. */
+  private readonly templates: (Record<string, unknown> | undefined)[] = [undefined, undefined];
+  private lent: object | undefined;
 
   constructor(branch: Branch, run: Observation, offset: number, parent: BranchHandle | undefined) {
     super(run, parent);
     this.branch = branch;
     this.firstField = offset + listFields(branch)[0]!;
-    this.children = new Map(
-      branch.keys.map((key, index) => [key, createHandle(branch.children[index]!, run, offset, this)]),
-    );
+    this.childList = branch.children.map((child) => createHandle(child, run, offset, this));
+    this.children = new Map(branch.keys.map((key, index) => [key, this.childList[index]!]));
     this.imitation = this.imitate();
   }
 
@@ -106,7 +111,7 @@ class BranchHandle extends Handle {
       },
       has: (_, key) => children.has(key) || key in blank,
       ownKeys: () => {
-        if (!isList) run.hasSeenOrder = true;
+        if (!isList) this.noteListing();
         return run.access?.isReversed ? reversedKeys : sortedKeys;
       },
       getOwnPropertyDescriptor: (_, key) => {
@@ -119,10 +124,18 @@ class BranchHandle extends Handle {
     };
     const imitation = new Imitation(isList, traps, () => {
       run.discard();
-      const values = keys.map((key) => children.get(key)!.read());
+      const values = this.childList.map((child) => child.read());
       return isList ? values : Object.fromEntries(keys.map((key, index) => [key, values[index]]));
     });
     return imitation;
+  }
+
+  private noteListing(): void {
+    const { run } = this;
+    run.hasSeenOrder = true;
+    if (run.access?.isReadOnly !== false) return;
+    this.listing ??= run.createListing();
+    run.log.push(this.listing);
   }
 
   protected reset(): void {
@@ -130,9 +143,28 @@ class BranchHandle extends Handle {
   }
 
   protected open(): unknown {
-    this.run.noteOtherRead(this.firstField);
+    const { run, listing } = this;
+    run.noteOtherRead(this.firstField);
+    if (listing !== undefined && run.access && run.path.includes(listing))
+      return this.lend(run.access.isReversed);
     if (this.imitation.isReleased) this.imitation = this.imitate();
     return this.imitation.proxy;
+  }
+
+  /**
+   * Returns a plain record for a run that is certain to list its keys. Such a run reads every field anyway, and
+   * `Object.values` is many times slower on a proxy.
+   */
+  private lend(isReversed: boolean): object {
+    const { keys } = this.branch;
+    this.noteListing();
+    this.templates[Number(isReversed)] ??= Object.fromEntries(
+      (isReversed ? keys.toReversed() : keys).map((key) => [key, null]),
+    );
+    const record = { ...this.templates[Number(isReversed)] };
+    for (let index = 0; index < keys.length; index++) record[keys[index]!] = this.childList[index]!.read();
+    this.lent = record;
+    return record;
   }
 
   collect(value: unknown): void {
@@ -146,8 +178,10 @@ class BranchHandle extends Handle {
       return;
     }
     if (!this.branch.fits(value)) throw new ShapeChange(this.branch);
-    assertSurvivesCopy(value);
-    for (const key of this.branch.keys) this.children.get(key)!.collect(value[key]);
+    // The children validate their own values, and a deep test would read all that their proxies stand for.
+    if (value !== this.lent) assertSurvivesCopy(value);
+    const { keys } = this.branch;
+    for (let index = 0; index < keys.length; index++) this.childList[index]!.collect(value[keys[index]!]);
   }
 }
 

@@ -27,6 +27,8 @@ export interface Access {
 
 /** In the log of a run, a field stands for itself, and a question for this number less its own number. */
 export const FIRST_QUESTION = -3;
+/** An entry from this number downwards says that the run has listed the keys of a certain branch. */
+export const FIRST_LISTING = -(2 ** 29);
 
 /** The state of the current run, which all handles share. */
 export class Observation {
@@ -36,6 +38,9 @@ export class Observation {
   /** Counts the runs. A handle whose stamp is older has not been used in this run. */
   stamp = 0;
   readonly log = new IntArray();
+  /** The entries that the log is certain to get, because they lead to the run in its trie. */
+  readonly path = new IntArray();
+  private nextListing = FIRST_LISTING;
   /** Pairs of a field and the id of its new value, or the complement of the number of a change. */
   readonly writes = new IntArray();
   /** The first `guardedCount` elements are the lists that the run has opened. */
@@ -64,6 +69,11 @@ export class Observation {
     this.hasFewerProxies = false;
     this.hasSeenOrder = false;
     this.otherReads = 1;
+  }
+
+  /** Returns a new entry for the log, which stands for a listing of keys. */
+  createListing(): number {
+    return this.nextListing--;
   }
 
   noteOtherRead(code: number): void {

@@ -14,7 +14,7 @@ import { copyJson } from '../json/draft.ts';
 import type { Reuse } from '../purity/reuse.ts';
 import { createHandle, type Handle } from './handles.ts';
 import { ListFunctions } from './list-functions.ts';
-import { type Access, FIRST_QUESTION, Observation } from './observation.ts';
+import { type Access, FIRST_LISTING, FIRST_QUESTION, Observation } from './observation.ts';
 import { type Branch, listFields, ShapeChange, type Slots } from './slots.ts';
 
 /** What a run needs from the trie besides its arguments. */
@@ -95,8 +95,6 @@ export class Tries {
   /** A hash of all calls of `choose` in the latest run. */
   private choicesHash = 1;
   private runningTrie: Trie | undefined;
-  /** The kinds of the nodes that lead to the run that is being added. */
-  private readonly path = new IntArray();
 
   constructor(slots: Slots, reuse: Reuse) {
     this.slots = slots;
@@ -227,7 +225,8 @@ export class Tries {
   }
 
   private keyOf(kind: number): number {
-    return kind >= 0 ? this.vector[kind]! : this.observation.lists.answer(FIRST_QUESTION - kind, this.vector);
+    if (kind >= 0) return this.vector[kind]!;
+    return kind <= FIRST_LISTING ? 0 : this.observation.lists.answer(FIRST_QUESTION - kind, this.vector);
   }
 
   /** Makes a run, and adds the reads that are not yet on its path. Runs need not read in the same order. */
@@ -235,6 +234,7 @@ export class Tries {
     const { indexes } = this;
     while (indexes.length > 0) indexes.pop();
     for (let call = 1; call <= depth; call++) indexes.push(this.options[call]!);
+    const path = this.findPath(trie);
     const result = this.observe(trie);
     if (!trie.isReversed) trie.routine.onRun?.(this.observation.hashCourse(), this.vector);
     const { log, writes, hasSeenOrder } = this.observation;
@@ -242,13 +242,12 @@ export class Tries {
     // No other state has the same values in all slots, so such a run would never be looked up again.
     if (trie.isReadOnly && writes.length === 0 && this.hasReadAllSlots(log))
       return this.addLeaf(result, writes);
-    const path = this.findPath(trie);
     let node = parent;
     let key = parentKey;
     let first = 0;
     for (let index = 0, call = 0; index < log.length; index++) {
       const kind = log.data[index]!;
-      if (kind !== CHOICE && includes(path, kind)) continue;
+      if (kind !== CHOICE && path.includes(kind)) continue;
       node = this.link(
         trie,
         node,
@@ -279,13 +278,14 @@ export class Tries {
   private hasReadAllSlots(log: IntArray): boolean {
     const { fields } = this.slots;
     if (log.length < fields.length || this.vector.length > this.slots.width + 1) return false;
-    for (let index = 0; index < fields.length; index++) if (!includes(log, fields[index]!)) return false;
+    for (let index = 0; index < fields.length; index++) if (!log.includes(fields[index]!)) return false;
     return true;
   }
 
   /** Follows the trie again up to the missing branch, which keeps the loop in `descend` short. */
   private findPath({ start }: Trie): IntArray {
-    const { path, indexes } = this;
+    const { indexes } = this;
+    const { path } = this.observation;
     const code = this.code.data;
     path.length = 0;
     for (let node = code[code[start + 2]!]!, call = 0; node > 0;) {
@@ -450,8 +450,3 @@ export function swapChanges(changes: Int32Array, start: number, end: number, vec
 }
 
 const isOnlyCloning = (used: ReadonlySet<string>): boolean => used.size === Number(used.has('cloning'));
-
-function includes({ data, length }: IntArray, value: number): boolean {
-  for (let index = 0; index < length; index++) if (data[index] === value) return true;
-  return false;
-}
