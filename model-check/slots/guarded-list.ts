@@ -136,7 +136,7 @@ export class GuardedList {
   }
 
   /** Discards the run of a claim that has changed the list. The frozen list that it gets next refuses that change. */
-  assertUnchanged(): void {
+  discardIfChanged(): void {
     if (!isSameList(this.lent, this.opened.elements)) this.giveUp();
   }
 

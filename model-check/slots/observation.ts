@@ -34,8 +34,10 @@ export const FIRST_LISTING = -(2 ** 29);
 export class Observation {
   readonly lists: ListFunctions;
   vector: Int32Array = new Int32Array(0);
+  /** Is never changed, so that a proxy can keep it. */
+  copyOfVector: readonly number[] = [];
   access: Access | undefined;
-  /** Counts the runs. A handle whose stamp is older has not been used in this run. */
+  /** Differs for each run, and from all runs between them. */
   stamp = 0;
   readonly log = new IntArray();
   /** The entries that the log is certain to get, because they lead to the run in its trie. */
@@ -44,7 +46,7 @@ export class Observation {
   /** Pairs of a field and the id of its new value, or the complement of the number of a change. */
   readonly writes = new IntArray();
   /** The first `guardedCount` elements are the lists that the run has opened. */
-  readonly guardedLists: { assertUnchanged(): void }[] = [];
+  readonly guardedLists: { discardIfChanged(): void }[] = [];
   guardedCount = 0;
   isDiscarded = false;
   /** Whether discarding the run has changed `access`, without which the next run would be discarded too. */
@@ -60,6 +62,7 @@ export class Observation {
 
   start(vector: Int32Array, access: Access): void {
     this.vector = vector;
+    if (!isCopyOf(vector, this.copyOfVector)) this.copyOfVector = copyOf(vector);
     this.access = access;
     this.stamp += 1;
     this.log.length = 0;
@@ -69,6 +72,11 @@ export class Observation {
     this.hasFewerProxies = false;
     this.hasSeenOrder = false;
     this.otherReads = 1;
+  }
+
+  finish(): void {
+    this.access = undefined;
+    this.stamp += 1;
   }
 
   /** Returns a new entry for the log, which stands for a listing of keys. */
@@ -110,4 +118,16 @@ export class Observation {
   write(field: number, value: number): void {
     this.writes.pushPair(field, value);
   }
+}
+
+function isCopyOf(vector: Int32Array, copy: readonly number[]): boolean {
+  for (let field = 0; field < vector.length; field++) if (vector[field] !== copy[field]) return false;
+  return true;
+}
+
+/** Is much faster than `slice` and `Array.from`. */
+function copyOf(vector: Int32Array): number[] {
+  const copy = new Array<number>(vector.length);
+  for (let field = 0; field < vector.length; field++) copy[field] = vector[field]!;
+  return copy;
 }

@@ -1,5 +1,6 @@
 /** Creates the proxies of observed runs. They are remembered, since any other look at a proxy counts as a read. */
 import { assertValue, isDeepFrozen, isPlainObject } from '../json/canonical.ts';
+import { IS_IMITATION } from './imitation.ts';
 
 const proxies = new WeakSet<object>();
 
@@ -12,7 +13,7 @@ export function createProxy(target: object, traps: ProxyHandler<object>): object
 /** Does what `assertValue` does, but reads no proxy in the value. A proxy is a part of a state, and so is valid. */
 export function assertValueAroundProxies(value: unknown): void {
   const isObject = typeof value === 'object' && value !== null;
-  if (isObject && (proxies.has(value) || isDeepFrozen(value as unknown))) return;
+  if (isObject && (proxies.has(value) || IS_IMITATION in value || isDeepFrozen(value as unknown))) return;
   if (Array.isArray(value) && value.length > 0)
     for (let index = 0; index < value.length; index++) assertValueAroundProxies(value[index]);
   else if (!isObject || !isPlainObject(value)) assertValue(value);
@@ -34,34 +35,6 @@ export const trapChanges = (release: (target: object) => object): ProxyHandler<o
   preventExtensions: (target) => Reflect.preventExtensions(release(target)),
   setPrototypeOf: (target, prototype) => Reflect.setPrototypeOf(release(target), prototype),
 });
-
-/** A proxy for a value that is built only if a run does more than the traps can imitate. */
-export class Imitation {
-  readonly proxy: object;
-  isReleased = false;
-  private readonly target: object;
-  private readonly traps: ProxyHandler<object>;
-  private readonly onRelease: () => object;
-
-  /** @param onRelease discards the run, and returns the value as the run has left it so far */
-  constructor(isList: boolean, traps: ProxyHandler<object>, onRelease: () => object) {
-    const release = () => this.release();
-    this.target = createTarget(isList, release);
-    this.traps = { ...trapChanges(release), ...traps };
-    this.proxy = createProxy(this.target, this.traps);
-    this.onRelease = onRelease;
-  }
-
-  /** Turns the proxy into the plain value, and returns its target. Later runs need a new imitation. */
-  release(): object {
-    const { target, traps } = this;
-    if (this.isReleased) return target;
-    this.isReleased = true;
-    for (const name of Object.keys(traps)) Reflect.deleteProperty(traps, name);
-    Reflect.deleteProperty(target, Symbol.toStringTag);
-    return Object.defineProperties(target, Object.getOwnPropertyDescriptors(this.onRelease()));
-  }
-}
 
 /** Returns the keys as a record lists them that has got them in this order. Integers come first in any case. */
 export const asOwnKeys = (keys: readonly string[]): string[] =>

@@ -12,7 +12,8 @@ import { PairTable } from '../containers/pair-table.ts';
 import { noteSystemCall } from '../gateway/call-count.ts';
 import { copyJson } from '../json/draft.ts';
 import type { Reuse } from '../purity/reuse.ts';
-import { createHandle, type Handle } from './handles.ts';
+import { createHandle } from './branch-handle.ts';
+import type { Handle } from './handle.ts';
 import { ListFunctions } from './list-functions.ts';
 import { type Access, FIRST_LISTING, FIRST_QUESTION, Observation } from './observation.ts';
 import { type Branch, listFields, ShapeChange, type Slots } from './slots.ts';
@@ -156,7 +157,7 @@ export class Tries {
   private reset(trie: Trie): void {
     trie.generation = this.generation;
     trie.start = this.addNode(CHOICE, /* branchCount */ 1);
-    trie.handles = trie.routine.actors.map((actor) => this.handleOf(actor));
+    trie.handles = trie.routine.actors.map((actor) => this.handleOf(actor, trie.isReadOnly));
     trie.proxies = 'all';
     trie.orderedRuns = 0;
   }
@@ -374,7 +375,7 @@ export class Tries {
         )
           throw error;
       } finally {
-        observation.access = undefined;
+        observation.finish();
       }
       if (!isOnlyCloning(used)) reuse.refuteForHostCall(trie.routine.place);
       // A proxy may have caused the exception, as it does in `structuredClone`.
@@ -400,7 +401,7 @@ export class Tries {
     if (observation.isDiscarded || result < 0) return result;
     if (isReadOnly && !isReversed)
       for (let index = 0; index < observation.guardedCount; index++)
-        observation.guardedLists[index]!.assertUnchanged();
+        observation.guardedLists[index]!.discardIfChanged();
     else for (let index = 0; index < actors.length; index++) handles[index]!.collect(states[index]);
     return result;
   }
@@ -416,8 +417,9 @@ export class Tries {
     decodeStates: () => this.runningTrie!.routine.actors.map((actor) => this.decode(actor)),
   };
 
-  private handleOf(actor: number): Handle {
-    return this.handles.getOrInsertComputed(actor, () =>
+  /** A cache may keep what a claim has got, so handlers, which write to their values, have other handles. */
+  private handleOf(actor: number, isReadOnly: boolean): Handle {
+    return this.handles.getOrInsertComputed(2 * actor + Number(isReadOnly), () =>
       createHandle(this.slots.roots[actor < 0 ? ~actor : actor]!, this.observation, this.offsetOf(actor)),
     );
   }

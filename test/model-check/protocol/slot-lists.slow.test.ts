@@ -282,6 +282,70 @@ test.each<[string, (self: Any) => unknown]>([
   expect([counterexample, distinctStates]).toEqual([undefined, 404]);
 });
 
+describe('a cache that keeps its argument gets the verdict of a plain run', () => {
+  const createCache = (keyOf: (value: Any) => unknown) => {
+    const cache = new Map();
+    return (value: Any) => cache.getOrInsert(keyOf(value), { value }).value;
+  };
+
+  /** The first counter leads the second by 7 at its limit after 33 steps. */
+  const race = (
+    start: () => Any,
+    countOf: (value: Any) => number,
+    raise: (self: Any, name: string) => unknown,
+  ) => {
+    const remember = createCache(countOf);
+    const steps = {
+      lead: (self: Any) => void (countOf(self.first) < 20 && raise(self, 'first')),
+      follow: (self: Any) => void (countOf(self.second) < countOf(self.first) && raise(self, 'second')),
+    };
+    const holds = ({ first, second }: Any) => {
+      const [ahead, behind] = [first, second].map(remember).map(countOf);
+      return ahead! < 20 || ahead! - behind! !== 7;
+    };
+    return alone({ state: { first: start(), second: start() }, steps }, holds);
+  };
+
+  test.each<[string, Parameters<typeof race>]>([
+    ['a record', [() => ({ count: 0 }), ({ count }) => count, (self, name) => self[name].count++]],
+    ['a list', [() => [], ({ length }) => length, (self, name) => self[name].push(1)]],
+    ['a tuple', [() => [0], ([count]) => count, (self, name) => self[name][0]++]],
+  ])('%s that a claim has got', async (_, parts) => {
+    expect((await check(race(...parts))).counterexample?.length).toBe(33);
+  });
+
+  test('a record that a handler has changed before', async () => {
+    const remember = createCache(({ count }) => count);
+    const step = (self: Any) => {
+      if (self.next.count === 40) return;
+      self.next.count++;
+      self.seen = remember(self.next).count;
+      self.next = { ...self.next };
+    };
+    const design = alone(
+      { state: { next: { count: 0 }, seen: 0 }, steps: { step } },
+      ({ next, seen }) => seen === next.count,
+    );
+    const { counterexample, distinctStates } = await checkTuned(design, ONLY_TRIES);
+    expect([counterexample, distinctStates]).toEqual([undefined, 41]);
+  });
+});
+
+test.each([true, false])('inspect sees the values of a run, with customInspect %s', async (customInspect) => {
+  const step = (self: Any) => {
+    if (self.row.count < 40) self.row.count++;
+    else if (self.list.length < 40) self.list.push(1);
+    self.size = inspect(self.row, { customInspect }).length + inspect(self.list, { customInspect }).length;
+  };
+  const design = alone(
+    { state: { row: { count: 0 }, list: [], size: 0 }, steps: { step } },
+    ({ size }) => size !== 21,
+  );
+  const report = await checkTuned(design, ONLY_TRIES, TO_THE_END);
+  expect(lengthsOf(report)).toEqual(exploreByReference(design).found);
+  expect(report.counterexample?.length).toBe(42);
+});
+
 test('a cache that keeps a guard ends the reuse', async () => {
   const refute = vi.spyOn(Reuse.prototype, 'refute');
   const cache = new Map();

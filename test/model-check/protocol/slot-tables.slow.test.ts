@@ -1,7 +1,7 @@
 /** A run that is certain to list the keys of a table gets a plain record. The simple checker gives each run copies. */
 import { afterEach, expect, test, vi } from 'vitest';
 import { exploreByReference } from '../../../model-check/index.ts';
-import { BranchHandle } from '../../../model-check/slots/handles.ts';
+import { BranchHandle } from '../../../model-check/slots/branch-handle.ts';
 import { Tries } from '../../../model-check/slots/tries.ts';
 import { budget } from '../../budget.ts';
 import { checkTuned } from '../compare.ts';
