@@ -163,14 +163,16 @@ export class CallLog {
     const sorted = new WritableCopies('sorted');
     const verifyAndDropCopies = () => {
       // No particular call is suspect here. `throwImpurityError` looks for the call that modifies its arguments.
-      if ([same, reversed, sorted].some(wasModified)) this.throwImpurityError(/* suspect */ 0, 'reversed');
-      for (const copies of [same, reversed, sorted]) copies.byOriginal.clear();
+      for (const copies of [same, reversed, sorted]) {
+        if (wasModified(copies)) this.throwImpurityError(/* suspect */ 0, copies.order);
+        copies.byOriginal.clear();
+      }
     };
     const repeatCall = (callIndex: number, copies: WritableCopies) => {
       watch?.forgetUses();
       const isCorrect = this.repeatsCorrectly(callIndex, copies);
       if (watch?.used.size) watch.blame(() => this.describeCallAt(callIndex));
-      if (!isCorrect) this.throwImpurityError(callIndex, copies.order === 'sorted' ? 'sorted' : 'reversed');
+      if (!isCorrect) this.throwImpurityError(callIndex, copies.order);
     };
 
     // The first pass runs backwards, and any further passes alternate in direction.
@@ -236,7 +238,9 @@ export class CallLog {
    * Finds out why the repetition failed, and throws. The call with the index `suspect` need not be at fault:
    * calls share their copies, so another call may have modified the suspect's arguments.
    */
-  private throwImpurityError(suspect: number, order: KeyOrder): never {
+  private throwImpurityError(suspect: number, failedOrder: KeyOrder): never {
+    // A design reverses the keys of its drafts in every repeated call.
+    const order = failedOrder === 'same' ? 'reversed' : failedOrder;
     for (let callIndex = 0; callIndex < this.calls.length / 3; callIndex++) {
       const copies = new WritableCopies(order);
       this.repeatsCorrectly(callIndex, copies);

@@ -25,17 +25,16 @@ export function createAuditSchedule(): (stateNumber: number) => boolean {
   };
 }
 
-function toLocals({ tabulation }: Tables, space: SlotSpace, vector: Int32Array): Int32Array {
-  const locals = space.decode(vector).map((state, actor) => tabulation.internInitial(actor, state));
+function toLocals({ tabulation }: Tables, states: readonly unknown[], vector: Int32Array): Int32Array {
+  const locals = states.map((state, actor) => tabulation.internInitial(actor, state));
   return Int32Array.from([...locals, vector.at(-1)!]);
 }
 
-export function toVector(tables: Tables, space: SlotSpace, locals: Int32Array): Int32Array {
-  const states = tables.system.actors.map(
-    (_, actor) => tables.tabulation.localOf(actor, locals[actor]!).state,
-  );
-  return space.encode(states, tables.crashesIn(locals));
-}
+const statesIn = ({ system, tabulation }: Tables, locals: Int32Array): unknown[] =>
+  system.actors.map((_, actor) => tabulation.localOf(actor, locals[actor]!).state);
+
+export const toVector = (tables: Tables, space: SlotSpace, locals: Int32Array): Int32Array =>
+  space.encode(statesIn(tables, locals), tables.crashesIn(locals));
 
 /** Returns whether the slots give a state the same successors and the same violations as the tables do. */
 export function agreesWithTables(
@@ -45,7 +44,7 @@ export function agreesWithTables(
   vector: Int32Array,
 ): boolean {
   const { checker, globalChecks } = tables;
-  const locals = toLocals(tables, space, vector);
+  const locals = toLocals(tables, space.decode(vector), vector);
   const expected = withoutTries(() => tables.stepsFrom(locals))
     .map((taken) => toVector(tables, space, tables.successor(locals, taken)).join())
     .filter((text) => text !== vector.join());
@@ -73,12 +72,14 @@ export function agreesWithTables(
 /**
  * Makes all calls for one state in new tables, which repeat every one of their first calls.
  *
+ * @param known the tables of the search, whose copy of the state may have its keys in another order than the slots have
  * @throws SystemError for the mistake in the system, if the calls show one
  */
-export function explainFailure(system: AnySystem, space: SlotSpace, vector: Int32Array): void {
+export function explainFailure(system: AnySystem, known: Tables, space: SlotSpace, vector: Int32Array): void {
   withoutTries(() => {
     const tables = new SystemTables(system);
-    const locals = toLocals(tables, space, vector);
+    const states = statesIn(known, toLocals(known, space.decode(vector), vector));
+    const locals = toLocals(tables, states, vector);
     tables.checker.evaluate(tables.checker.checkSets.fullSetId, locals, /* depth */ 0);
     tables.stepsFrom(locals);
     tables.globalChecks.recordResults(locals, /* depth */ 0);

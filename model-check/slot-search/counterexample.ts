@@ -8,7 +8,7 @@ import { ReuseRefuted, withoutTries } from '../purity/reuse.ts';
 import { walkToViolation } from '../search/counterexample.ts';
 import type { Path } from '../search/path.ts';
 import { StateSet } from '../states/state-set.ts';
-import { toVector } from './audit.ts';
+import { explainFailure, toVector } from './audit.ts';
 import type { SlotSearch } from './slot-search.ts';
 
 export function findPathThroughSlots(search: SlotSearch<Any, Any, Any>, property: TrackedProperty): Path {
@@ -46,7 +46,16 @@ export function findPathThroughSlots(search: SlotSearch<Any, Any, Any>, property
       if (leadsToViolation(vector, depth) && search.pack(vector, packed)) states.add(packed);
     });
   }
-  const isMarkedInTables = (locals: Int32Array, depth: number) =>
-    isMarked(toVector(search, space, locals), depth);
-  return withoutTries(() => walkToViolation(search, property, isMarkedInTables)) ?? search.reuse.refute();
+  let lastMarked: Int32Array | undefined;
+  const isMarkedInTables = (locals: Int32Array, depth: number) => {
+    const vector = toVector(search, space, locals);
+    if (isMarked(vector, depth)) lastMarked = vector;
+    return lastMarked === vector;
+  };
+  const path = withoutTries(() => walkToViolation(search, property, isMarkedInTables));
+  if (path) return path;
+  // The general search would find no violation, and might miss the mistake for which the tables disagree.
+  search.reuse.confirm();
+  if (lastMarked) explainFailure(search.declared, search, space, lastMarked);
+  return search.reuse.refute();
 }

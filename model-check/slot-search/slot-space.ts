@@ -3,8 +3,7 @@
 import { mix } from '../containers/bits.ts';
 import { IntArray } from '../containers/int-array.ts';
 import { validateBoolean, validateViolation } from '../gateway/results.ts';
-import { canonical } from '../json/canonical.ts';
-import { copyJson } from '../json/draft.ts';
+import { canonical, type KeyOrder, WritableCopies } from '../json/canonical.ts';
 import { isSameJson } from '../json/equality.ts';
 import { freezeLike } from '../json/sharing.ts';
 import { listsWholeStates } from '../protocol/parts/claims.ts';
@@ -186,10 +185,14 @@ export class SlotSpace {
     } catch (error) {
       if (error instanceof ShapeChange || error instanceof ReuseRefuted) throw error;
       // A comparison by identity may be the cause too, since only the twin gets copies.
-      const [sorted, reversed] = [false, true].map((isReversed) =>
-        this.runOnCopies(test, vector, isReversed),
-      );
-      throw sorted === reversed ? error : this.blameOrder(test, vector);
+      const copy = (orders: KeyOrder[]) =>
+        orders.reduce(
+          (states, order) => new WritableCopies(order).copy(states),
+          this.decodeArguments(test, vector),
+        );
+      const copies = [copy(['same']), copy(['sorted']), copy(['sorted', 'reversed'])];
+      const results = new Set(copies.map((states) => this.tryToRun(test, states)));
+      throw results.size === 1 ? error : this.blameOrder(test, vector);
     }
     // A write to a frozen value fails silently in sloppy mode, but the twin gets writable values.
     twinSteps.length = 0;
@@ -199,9 +202,9 @@ export class SlotSpace {
   }
 
   /** Returns undefined if the test throws. */
-  private runOnCopies(test: Trie, vector: Int32Array, isReversed: boolean): number | undefined {
+  private tryToRun(test: Trie, states: unknown[]): number | undefined {
     try {
-      return test.routine.run(copyJson(this.decodeArguments(test, vector), isReversed), this.tries.context);
+      return test.routine.run(states, this.tries.context);
     } catch {
       return undefined;
     }

@@ -3,7 +3,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { describe, expect, test } from 'vitest';
 import { check } from '../../../model-check/index.ts';
 import type { Any } from '../untyped.ts';
-import { actor, always, system } from './helpers.ts';
+import { actor, alone, always, choose, eventually, system } from './helpers.ts';
 
 const ORDER = "depends on the order of an object's keys";
 const createEntry = () => ({ term: 1, command: 'x' });
@@ -12,7 +12,7 @@ const haveSameText = (first: unknown, second: unknown) => JSON.stringify(first) 
 type Comparison = (original: unknown, copy: unknown) => boolean;
 
 /** The entry is copied after `delay` steps, so that only a few late calls of the property see both. */
-function inOneActor(delay: number, holds: Comparison) {
+function inOneActor(delay: number, holds: Comparison, createClaim: Any = always) {
   const step = (self: Any) => {
     if (self.time < delay) self.time++;
     else if (self.log.length === 0) self.log.push(createEntry());
@@ -20,7 +20,7 @@ function inOneActor(delay: number, holds: Comparison) {
   };
   const node = actor('node', { state: { time: 0, log: [], backup: [] }, steps: { step } });
   const compare = ({ time, log, backup }: Any) => time < delay || !backup[0] || holds(log[0], backup[0]);
-  return system('backup', { actors: [node], properties: [always('entries', [node], compare)] });
+  return system('backup', { actors: [node], properties: [createClaim('entries', [node], compare)] });
 }
 
 function inTwoActors(delay: number, holds: Comparison) {
@@ -64,4 +64,22 @@ describe.each([
 test('a design without messages is also refused if the texts make a property hold in one late state', async () => {
   const design = inOneActor(3000, (original, copy) => !haveSameText(original, copy));
   await expect(check(design)).rejects.toThrow(ORDER);
+});
+
+test('a design without messages is also refused if the texts decide a liveness property', async () => {
+  const createClaim = (name: string, actors: Any) =>
+    eventually(name, actors, ({ log, backup }: Any) => log.length > 0 && haveSameText(log, backup));
+  await expect(check(inOneActor(3000, haveSameText, createClaim))).rejects.toThrow(ORDER);
+});
+
+test('a design without messages is also refused if the texts hide a rare duplicate', async () => {
+  const append = ({ log }: Any) => {
+    if (log.length < 6) log.push({ term: log.length, command: choose(['x', 'y', 'z']) });
+    else if (log.length === 6 && log.every(({ command }: Any) => command === 'y')) log.push({ ...log[5] });
+  };
+  const hasNoDuplicate = ({ log }: Any) =>
+    new Set(log.map((entry: Any) => JSON.stringify(entry))).size === log.length;
+  await expect(check(alone({ state: { log: [] }, steps: { append } }, hasNoDuplicate))).rejects.toThrow(
+    ORDER,
+  );
 });
