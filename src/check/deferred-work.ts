@@ -23,11 +23,8 @@ export function withTimersInReview(system: AnySystem): AnySystem {
   };
 }
 
-/**
- * Runs a task, waits for its callbacks, and returns whether it has had any. The task's own timers fire early, and all
- * other timers are left alone.
- */
-async function runWithTimers(task: () => void): Promise<boolean> {
+/** Runs a task, and waits for its callbacks. The task's own timers fire early, and all other timers are left alone. */
+async function runWithTimers(task: () => void): Promise<void> {
   const insideTask = new AsyncLocalStorage<true>();
   const timers: Timer[] = [];
   let hasDeferred = false;
@@ -46,7 +43,6 @@ async function runWithTimers(task: () => void): Promise<boolean> {
       // A callback's own exceptions are no finding, since the sampled states need not occur together.
       for (const timer of timers.splice(0)) insideTask.run(true, fireEarly, timer).catch(() => {});
     }
-    return hasDeferred;
   } finally {
     hook.disable();
     insideTask.disable();

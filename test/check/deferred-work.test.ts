@@ -1,4 +1,5 @@
 /** A design in a test file has no fresh realm, so its deferred work must be found in the test's own process. */
+import { EventEmitter } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { MessagePort } from 'node:worker_threads';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
@@ -70,6 +71,32 @@ test('a chain of 30 callbacks is followed even if closing a port takes no turn, 
     (self) => self.runs++,
   );
   await expect(check).rejects.toThrow('changes a state after it has returned');
+});
+
+test('a listener that a later handler calls is refused, although no timer or promise is involved', async () => {
+  const { actor, always, system } = protocol();
+  const bus = new EventEmitter().setMaxListeners(0);
+  const job = actor('job', {
+    state: { phase: 0, isDone: false },
+    steps: {
+      start(self) {
+        if (self.phase !== 0) return;
+        self.phase = 1;
+        bus.once('ack', () => {
+          self.isDone = true;
+        });
+      },
+      acknowledge(self) {
+        if (self.phase !== 1) return;
+        self.phase = 2;
+        bus.emit('ack');
+      },
+    },
+  });
+  const properties = [always('not done', [job], ({ phase, isDone }) => phase < 2 || !isDone)];
+  await expect(assertHolds(system('job', { actors: [job], properties }))).rejects.toThrow(
+    'after it has returned',
+  );
 });
 
 test('a cancelled timer does not fire', async () => {

@@ -14,9 +14,9 @@ import { findIdleParts, findUnusableParts, listIdleRules } from './idle-parts.ts
 import { findMisspeltValues } from './misspelt-values.ts';
 import { findNeverFalseClaims } from './never-false.ts';
 import { findFieldsOfPrimitives } from './primitive-views.ts';
-import type { Search, Subject } from './samples.ts';
+import { type Search, type Subject, sampleCalls } from './samples.ts';
 import { findLostEffects } from './source-text.ts';
-import { sampleAndTry } from './trials.ts';
+import { tryHandlers } from './trials.ts';
 import { findTrivialClaims } from './trivial-claims.ts';
 import { findUsesOfUndefined } from './undefined-fields.ts';
 import { findUnlistedActors } from './unlisted-actors.ts';
@@ -46,7 +46,8 @@ const DIAGNOSES_OF_COMPLETE_SEARCH: readonly Diagnosis[] = [
 
 /** @throws SystemError for a mistake that no correct design makes */
 export async function reviewProtocol(parts: ProtocolParts, explored: Search): Promise<Review> {
-  const subject = await sampleAndTry(parts, explored);
+  const subject = sampleCalls(parts, explored);
+  await tryHandlers(subject);
   const diagnoses = [...DIAGNOSES, ...(explored.isComplete ? DIAGNOSES_OF_COMPLETE_SEARCH : [])];
   const warnings = diagnoses.flatMap((diagnose) => diagnose(subject));
   // The other warnings name a cause, so this vague one would only distract from them, if they are certain to stay.

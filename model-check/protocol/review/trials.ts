@@ -5,38 +5,23 @@
 import { type Collection, isCollection, overrideMutators } from '../../json/collections.ts';
 import { isSameJson } from '../../json/equality.ts';
 import { SystemError } from '../../system/system-error.ts';
-import type { ProtocolParts } from '../parts/parts.ts';
 import type { Any } from '../parts/types.ts';
 import { type Call, hashOutcome, repeat, type Trial } from './calls.ts';
-import { type Search, type Subject, sampleCalls } from './samples.ts';
+import type { Subject } from './samples.ts';
 
 /** The length of the longest chain of promises whose end is awaited. */
 const MAX_PROMISE_TURNS = 32;
 
 /**
- * The key of a function that runs a task, and resolves when the work that the task has left to the host's timers is done,
- * to false if there was none. A design may come from another copy of this package, which `Symbol.for` gives the same key.
+ * The key of a function that runs a task, and resolves when the work that the task has left to the host's timers is done.
+ * A design may come from another copy of this package, which `Symbol.for` gives the same key.
  */
 export const RUN_WITH_TIMERS: symbol = Symbol.for('synod.trialRunner');
 
-/**
- * Samples the calls of the user's functions, and tries the handlers.
- *
- * @throws SystemError for the first mistake
- */
-export async function sampleAndTry(parts: ProtocolParts, explored: Search): Promise<Subject> {
-  let subject!: Subject;
-  const hasDeferred = await runWithTimers(explored, () => {
-    subject = sampleCalls(parts, explored);
-  });
-  if (hasDeferred !== false) await refuseDeferredWork(subject);
+/** @throws SystemError for the first mistake */
+export async function tryHandlers(subject: Subject): Promise<void> {
+  await refuseDeferredWork(subject);
   for (const trial of subject.handlerTrials) refuseComparedRecipients(trial);
-  return subject;
-}
-
-function runWithTimers(explored: Search, task: () => void): Promise<boolean> | undefined {
-  const run = Reflect.get(explored, RUN_WITH_TIMERS);
-  return run ? run(task) : void task();
 }
 
 /**
@@ -58,7 +43,8 @@ async function refuseDeferredWork({ handlerTrials, explored }: Subject): Promise
     for (const trial of handlerTrials) repeat(trial, (call) => watchEffects(trial.place, call));
     running = undefined;
   };
-  await runWithTimers(explored, runTrials);
+  const runWithTimers = Reflect.get(explored, RUN_WITH_TIMERS);
+  await (runWithTimers ? runWithTimers(runTrials) : runTrials());
   for (let turn = 0; turn < MAX_PROMISE_TURNS; turn++) await undefined;
   if (mistake !== undefined)
     throw new SystemError(
