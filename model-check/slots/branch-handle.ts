@@ -1,7 +1,8 @@
 import { assertSurvivesCopy } from '../json/plain-data.ts';
 import { Handle, type Use } from './handle.ts';
-import { Imitation, IS_IMITATION } from './imitation.ts';
+import { Imitation } from './imitation.ts';
 import type { Observation } from './observation.ts';
+import { IS_PROXY } from './proxies.ts';
 import { SlotHandle } from './slot-handle.ts';
 import { type Branch, listFields, type Part, ShapeChange, Slot } from './slots.ts';
 
@@ -147,7 +148,7 @@ class BranchImitation extends Imitation {
   }
 
   override has(target: object, key: string | symbol): boolean {
-    if (!this.isImitating || key === IS_IMITATION) return super.has(target, key);
+    if (!this.isImitating || key === IS_PROXY) return super.has(target, key);
     return this.handle.childrenByKey.has(key) || key in this.handle.blank;
   }
 

@@ -3,7 +3,7 @@ import { isCollection } from '../json/collections.ts';
 import { copyJson } from '../json/draft.ts';
 import { assertSurvivesCopy } from '../json/plain-data.ts';
 import type { Observation } from './observation.ts';
-import { asOwnKeys, createProxy, createTarget, trapChanges } from './proxies.ts';
+import { IS_PROXY } from './proxies.ts';
 import { isSameList, type SlotLists } from './slot-lists.ts';
 import { hasKeys, type Slot } from './slots.ts';
 
@@ -73,7 +73,11 @@ export class GuardedList {
       return target;
     };
     this.traps = {
-      ...trapChanges(release),
+      has: (target, key) => key === IS_PROXY || (key !== Symbol.toStringTag && key in target),
+      defineProperty: (target, key, descriptor) => Reflect.defineProperty(release(target), key, descriptor),
+      deleteProperty: (target, key) => Reflect.deleteProperty(release(target), key),
+      preventExtensions: (target) => Reflect.preventExtensions(release(target)),
+      setPrototypeOf: (target, prototype) => Reflect.setPrototypeOf(release(target), prototype),
       ownKeys: (target) => {
         // A claim gets the order in which a record was written, so that it fails the comparison with its twin if it
         // relies on that order.
@@ -152,7 +156,7 @@ export class GuardedList {
 
   private readonly createGuard = (elementId: number): Guard => {
     const target = this.copy(this.lists.elements.values[elementId] as object);
-    const proxy = createProxy(target, this.traps);
+    const proxy = new Proxy(target, this.traps);
     const guard = { elementId, target, proxy, opening: 0, next: undefined, isWritten: false };
     this.guardsByProxy.set(proxy, guard);
     return guard;
@@ -160,14 +164,14 @@ export class GuardedList {
 
   /** Returns a target for a record, whose inner records are proxies that allow only reads. */
   private copy(value: object): Fields {
-    const target = createTarget(/* isList */ false, this.giveUp) as Fields;
+    // Node's `inspect` looks past a proxy at its target, and there reads this tag.
+    const target: Fields = Object.defineProperty({}, Symbol.toStringTag, {
+      get: this.giveUp,
+      configurable: true,
+    });
     for (const key of sortedKeys(value)) {
       const part = (value as Fields)[key];
-      addField(
-        target,
-        key,
-        Object(part) === part ? createProxy(this.copy(part as object), this.traps) : part,
-      );
+      addField(target, key, Object(part) === part ? new Proxy(this.copy(part as object), this.traps) : part);
     }
     return target;
   }
@@ -213,3 +217,7 @@ export class GuardedList {
 const hasOnlyRecords = (value: unknown): boolean =>
   Object(value) !== value ||
   (!Array.isArray(value) && !isCollection(value) && Object.values(value as object).every(hasOnlyRecords));
+
+/** Returns the keys as a record lists them that has got them in this order. Integers come first in any case. */
+const asOwnKeys = (keys: readonly string[]): string[] =>
+  Object.keys(Object.fromEntries(keys.map((key) => [key, null])));

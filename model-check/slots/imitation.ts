@@ -1,7 +1,6 @@
 import type { Observation } from './observation.ts';
+import { IS_PROXY } from './proxies.ts';
 
-/** Only an imitation has this key. */
-export const IS_IMITATION: unique symbol = Symbol('is an imitation');
 /**
  * Node's `inspect` looks past a proxy at its target. It calls the function under the first of these keys or, if it is
  * told not to, prints the imitation under the second, and so reads its tag.
@@ -72,7 +71,7 @@ export abstract class Imitation implements ProxyHandler<object> {
   }
 
   has(_: object, key: string | symbol): boolean {
-    return key === IS_IMITATION || Reflect.has(this.release(), key);
+    return key === IS_PROXY || Reflect.has(this.release(), key);
   }
 
   ownKeys(): ArrayLike<string | symbol> {

@@ -37,7 +37,7 @@ export class Observation {
   /** Is never changed, so that a proxy can keep it. */
   copyOfVector: readonly number[] = [];
   access: Access | undefined;
-  /** Differs for each run, and from all runs between them. */
+  /** Changes when a run starts, and when it finishes. */
   stamp = 0;
   readonly log = new IntArray();
   /** The entries that the log is certain to get, because they lead to the run in its trie. */
