@@ -2,7 +2,7 @@ import { assertSurvivesCopy } from '../json/plain-data.ts';
 import { Handle, type Use } from './handle.ts';
 import { Imitation } from './imitation.ts';
 import type { Observation } from './observation.ts';
-import { IS_PROXY } from './proxies.ts';
+import { asOwnKeys, IS_PROXY } from './proxies.ts';
 import { SlotHandle } from './slot-handle.ts';
 import { type Branch, listFields, type Part, ShapeChange, Slot } from './slots.ts';
 
@@ -21,14 +21,10 @@ export class BranchHandle extends Handle {
   /** An empty value that has the length and the inherited fields. */
   readonly blank: object;
   private readonly firstField: number;
-  /** The own keys in sorted and in reverse order, and records with those keys. */
+  /** The own keys in sorted and in reverse order. */
   private readonly ownKeys: readonly string[][];
-  private readonly templates: readonly Record<string, unknown>[];
-  /** The entry of the log for a listing of the keys, once a handler has listed them. */
-  private listing: number | undefined;
-  /** What the latest run has got: a proxy, or a plain record. */
+  /** What the latest run has got. */
   private imitation: BranchImitation | undefined;
-  private lent: object | undefined;
 
   constructor(branch: Branch, run: Observation, offset: number) {
     super(run);
@@ -38,42 +34,21 @@ export class BranchHandle extends Handle {
     this.childrenByKey = new Map(keys.map((key, index) => [key, this.children[index]!]));
     this.blank = isList ? new Array(keys.length) : {};
     this.firstField = offset + listFields(branch)[0]!;
-    this.templates = [keys, keys.toReversed()].map((order) =>
-      Object.fromEntries(order.map((key) => [key, null])),
+    this.ownKeys = [keys, keys.toReversed()].map((order) =>
+      isList ? [...keys, 'length'] : asOwnKeys(order),
     );
-    this.ownKeys = this.templates.map((template) => (isList ? [...keys, 'length'] : Object.keys(template)));
   }
 
   listKeys(): string[] {
     const { run } = this;
-    const { isReadOnly, isReversed } = run.access!;
     run.hasSeenOrder ||= !this.branch.isList;
-    if (!this.branch.isList && !isReadOnly) {
-      this.listing ??= run.createListing();
-      run.log.push(this.listing);
-    }
-    return this.ownKeys[Number(isReversed)]!;
+    return this.ownKeys[Number(run.access!.isReversed)]!;
   }
 
   protected open(): unknown {
-    const { run, listing } = this;
-    run.noteOtherRead(this.firstField);
-    if (listing !== undefined && run.path.includes(listing)) return this.lend();
+    this.run.noteOtherRead(this.firstField);
     this.imitation = new BranchImitation(this);
     return this.imitation.proxy;
-  }
-
-  /**
-   * Returns a plain record for a run that is certain to list its keys. Such a run reads every field anyway, and
-   * `Object.values` is many times slower on a proxy.
-   */
-  private lend(): object {
-    const { keys } = this.branch;
-    this.listKeys();
-    const record = { ...this.templates[Number(this.run.access!.isReversed)] };
-    for (let index = 0; index < keys.length; index++) record[keys[index]!] = this.children[index]!.read();
-    this.lent = record;
-    return record;
   }
 
   /** @param known the values of some children, which take the place of those in the vector */
@@ -96,8 +71,7 @@ export class BranchHandle extends Handle {
       return;
     }
     if (!branch.fits(value)) throw new ShapeChange(branch);
-    // The children validate their own values, and a deep test would read all that their proxies stand for.
-    if (value !== this.lent) assertSurvivesCopy(value);
+    assertSurvivesCopy(value);
     const { keys } = branch;
     for (let index = 0; index < keys.length; index++) this.children[index]!.collect(value[keys[index]!]);
   }

@@ -3,7 +3,7 @@ import { isCollection } from '../json/collections.ts';
 import { copyJson } from '../json/draft.ts';
 import { assertSurvivesCopy } from '../json/plain-data.ts';
 import type { Observation } from './observation.ts';
-import { IS_PROXY } from './proxies.ts';
+import { asOwnKeys, IS_PROXY } from './proxies.ts';
 import { isSameList, type SlotLists } from './slot-lists.ts';
 import { hasKeys, type Slot } from './slots.ts';
 
@@ -217,7 +217,3 @@ export class GuardedList {
 const hasOnlyRecords = (value: unknown): boolean =>
   Object(value) !== value ||
   (!Array.isArray(value) && !isCollection(value) && Object.values(value as object).every(hasOnlyRecords));
-
-/** Returns the keys as a record lists them that has got them in this order. Integers come first in any case. */
-const asOwnKeys = (keys: readonly string[]): string[] =>
-  Object.keys(Object.fromEntries(keys.map((key) => [key, null])));

@@ -27,8 +27,6 @@ export interface Access {
 
 /** In the log of a run, a field stands for itself, and a question for this number less its own number. */
 export const FIRST_QUESTION = -3;
-/** An entry from this number downwards says that the run has listed the keys of a certain branch. */
-export const FIRST_LISTING = -(2 ** 29);
 
 /** The state of the current run, which all handles share. */
 export class Observation {
@@ -40,9 +38,6 @@ export class Observation {
   /** Changes when a run starts, and when it finishes. */
   stamp = 0;
   readonly log = new IntArray();
-  /** The entries that the log is certain to get, because they lead to the run in its trie. */
-  readonly path = new IntArray();
-  private nextListing = FIRST_LISTING;
   /** Pairs of a field and the id of its new value, or the complement of the number of a change. */
   readonly writes = new IntArray();
   /** The first `guardedCount` elements are the lists that the run has opened. */
@@ -77,11 +72,6 @@ export class Observation {
   finish(): void {
     this.access = undefined;
     this.stamp += 1;
-  }
-
-  /** Returns a new entry for the log, which stands for a listing of keys. */
-  createListing(): number {
-    return this.nextListing--;
   }
 
   noteOtherRead(code: number): void {

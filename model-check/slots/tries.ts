@@ -15,7 +15,7 @@ import type { Reuse } from '../purity/reuse.ts';
 import { createHandle } from './branch-handle.ts';
 import type { Handle } from './handle.ts';
 import { ListFunctions } from './list-functions.ts';
-import { type Access, FIRST_LISTING, FIRST_QUESTION, Observation } from './observation.ts';
+import { type Access, FIRST_QUESTION, Observation } from './observation.ts';
 import { type Branch, listFields, ShapeChange, type Slots } from './slots.ts';
 
 /** What a run needs from the trie besides its arguments. */
@@ -96,6 +96,8 @@ export class Tries {
   /** A hash of all calls of `choose` in the latest run. */
   private choicesHash = 1;
   private runningTrie: Trie | undefined;
+  /** The kinds of the nodes that lead to the run that is being added. */
+  private readonly path = new IntArray();
 
   constructor(slots: Slots, reuse: Reuse) {
     this.slots = slots;
@@ -226,8 +228,7 @@ export class Tries {
   }
 
   private keyOf(kind: number): number {
-    if (kind >= 0) return this.vector[kind]!;
-    return kind <= FIRST_LISTING ? 0 : this.observation.lists.answer(FIRST_QUESTION - kind, this.vector);
+    return kind >= 0 ? this.vector[kind]! : this.observation.lists.answer(FIRST_QUESTION - kind, this.vector);
   }
 
   /** Makes a run, and adds the reads that are not yet on its path. Runs need not read in the same order. */
@@ -235,7 +236,6 @@ export class Tries {
     const { indexes } = this;
     while (indexes.length > 0) indexes.pop();
     for (let call = 1; call <= depth; call++) indexes.push(this.options[call]!);
-    const path = this.findPath(trie);
     const result = this.observe(trie);
     if (!trie.isReversed) trie.routine.onRun?.(this.observation.hashCourse(), this.vector);
     const { log, writes, hasSeenOrder } = this.observation;
@@ -243,6 +243,7 @@ export class Tries {
     // No other state has the same values in all slots, so such a run would never be looked up again.
     if (trie.isReadOnly && writes.length === 0 && this.hasReadAllSlots(log))
       return this.addLeaf(result, writes);
+    const path = this.findPath(trie);
     let node = parent;
     let key = parentKey;
     let first = 0;
@@ -285,8 +286,7 @@ export class Tries {
 
   /** Follows the trie again up to the missing branch, which keeps the loop in `descend` short. */
   private findPath({ start }: Trie): IntArray {
-    const { indexes } = this;
-    const { path } = this.observation;
+    const { path, indexes } = this;
     const code = this.code.data;
     path.length = 0;
     for (let node = code[code[start + 2]!]!, call = 0; node > 0;) {

@@ -1,8 +1,7 @@
-/** A run that is certain to list the keys of a table gets a plain record. The simple checker gives each run copies. */
+/** A handler lists the keys of a table through a proxy. The simple checker gives each run copies. */
 import { afterEach, expect, test, vi } from 'vitest';
-import { exploreByReference } from '../../../model-check/index.ts';
+import { check, exploreByReference } from '../../../model-check/index.ts';
 import { BranchHandle } from '../../../model-check/slots/branch-handle.ts';
-import { Tries } from '../../../model-check/slots/tries.ts';
 import { budget } from '../../budget.ts';
 import { checkTuned } from '../compare.ts';
 import { type Any, prototypeOf } from '../untyped.ts';
@@ -87,43 +86,28 @@ async function compareAll() {
 }
 
 test('random designs with tables have the states, transitions and violations of the simple checker', async () => {
-  const lend = vi.spyOn(prototypeOf(BranchHandle), 'lend');
+  const listKeys = vi.spyOn(BranchHandle.prototype, 'listKeys');
   await compareAll();
-  expect(lend.mock.calls.length).toBeGreaterThan(20 * samples.length);
+  expect(listKeys.mock.calls.length).toBeGreaterThan(20 * samples.length);
 });
 
-test('planted fault is detected: the assignments to a plain record are lost', async () => {
-  const { collect } = BranchHandle.prototype;
-  vi.spyOn(prototypeOf(BranchHandle), 'collect').mockImplementation(function (this: Any, value: unknown) {
-    if (value !== this.lent) collect.call(this, value);
+test('planted fault is detected: a listing lacks a key', async () => {
+  const { listKeys } = BranchHandle.prototype;
+  vi.spyOn(prototypeOf(BranchHandle), 'listKeys').mockImplementation(function (this: Any) {
+    return listKeys.call(this).filter((key) => key !== 'c');
   });
   await expect(compareAll()).rejects.toThrow('to deeply equal');
 });
 
-/** Returns a design with 5 ** 4 states, and with one more step. */
-function loads(step: (self: Any) => unknown) {
+test('the review finds a misspelt field that a handler reads in one state, after it has listed the record', async () => {
   const raise = (self: Any) => {
-    const name = choose(['a', 'b', 'c', 'd']);
-    if (self.loads[name] < 4) self.loads[name]++;
+    const isRare = sumLoads(self) === 34 && self.loads.first === 23;
+    const name = choose(['first', 'second']);
+    if (isRare && self.loads.secnod > 3) self.isSet = true;
+    if (self.loads[name] < 60) self.loads[name]++;
   };
-  return alone({ state: { loads: { a: 0, b: 0, c: 0, d: 0 }, isSet: false }, steps: { raise, step } });
-}
-
-test('a dependence on the order of a plain record is refused', async () => {
-  const step = (self: Any) => {
-    if (sumLoads(self) === 15 && Object.values(self.loads)[0] === 3) self.isSet = true;
-  };
-  await expect(checkTuned(loads(step), ONLY_TRIES)).rejects.toThrow("the order of an object's keys");
-});
-
-test('the runs that do not list a table are still reused', async () => {
-  const learn = vi.spyOn(prototypeOf(Tries), 'learn');
-  const lend = vi.spyOn(prototypeOf(BranchHandle), 'lend');
-  const step = (self: Any) => {
-    if (self.loads.a === 0) self.isSet = sumLoads(self) > 20;
-  };
-  await checkTuned(loads(step), ONLY_TRIES);
-  expect(lend).toHaveBeenCalled();
-  const isOfStep = ([{ routine, isReversed }]: Any) => !isReversed && routine.place.includes('"step"');
-  expect(learn.mock.calls.filter(isOfStep)).toHaveLength(5 ** 3 + 4);
+  const { warnings } = await check(
+    alone({ state: { loads: { first: 0, second: 0 }, isSet: false }, steps: { raise } }),
+  );
+  expect(warnings).toEqual([expect.stringContaining('secnod')]);
 });
