@@ -161,11 +161,6 @@ export class Draft<S> {
     return this.snapshot.isCurrent();
   }
 
-  /** Is slower than `isUntouched`, but also notices what does not change the value, such as `Object.freeze`. */
-  isPristine(): boolean {
-    return this.snapshot.listWritten().length === 0;
-  }
-
   /**
    * Returns whether the handler has written to the draft, and refuses a value that a copy would lose. Only the objects
    * that the handler has written to can have one.

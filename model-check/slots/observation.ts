@@ -44,8 +44,6 @@ export class Observation {
   readonly guardedLists: { discardIfChanged(): void }[] = [];
   guardedCount = 0;
   isDiscarded = false;
-  /** Whether discarding the run has changed `access`, without which the next run would be discarded too. */
-  hasFewerProxies = false;
   /** Whether the run could have noticed the order of keys. */
   hasSeenOrder = false;
   /** A hash of the reads that are not in the log, which are those of branches and of absent fields. */
@@ -64,7 +62,6 @@ export class Observation {
     this.writes.length = 0;
     this.guardedCount = 0;
     this.isDiscarded = false;
-    this.hasFewerProxies = false;
     this.hasSeenOrder = false;
     this.otherReads = 1;
   }
@@ -88,20 +85,14 @@ export class Observation {
   }
 
   /**
-   * Has the run made again, unless it has ended already and a timer is using its proxies.
+   * Has the current run made again.
    *
    * @param list the slot whose list the next run gets in this `mode`. Without it, the next run gets no proxy at all.
    */
   discard(list?: Slot, mode: ListMode = 'guarded'): void {
-    const { access } = this;
-    if (!access) return;
-    if (!list) {
-      this.hasFewerProxies ||= access.proxies !== 'none';
-      access.proxies = 'none';
-    } else if (access.listModes[list.field] !== mode && access.listModes[list.field] !== 'copied') {
-      this.hasFewerProxies = true;
-      access.listModes[list.field] = mode;
-    }
+    const access = this.access!;
+    if (list) access.listModes[list.field] = mode;
+    else access.proxies = 'none';
     this.isDiscarded = true;
   }
 

@@ -7,23 +7,14 @@ import { LazyList } from './lazy-list.ts';
 import type { Observation } from './observation.ts';
 import { hasKeys, type Slot } from './slots.ts';
 
-interface Loan {
-  readonly draft: Draft<unknown>;
-  /** Whether the draft is known to be as it was made. */
-  isClean: boolean;
-}
-
 export class SlotHandle extends Handle {
   private readonly slot: Slot;
   private readonly field: number;
   private list: LazyList | undefined;
   private readonly guardedList: GuardedList;
   private opened: 'whole' | 'guarded' | 'lazily' = 'whole';
-  /**
-   * The writable copy of the value that was read last, for each order of keys, since a function and its twin take turns.
-   * A copy is lent again until a run writes to it.
-   */
-  private readonly loans: (Loan | undefined)[] = [undefined, undefined];
+  /** The copy that the latest run has got of a value with keys. */
+  private draft: Draft<unknown> | undefined;
 
   constructor(slot: Slot, run: Observation, offset: number) {
     super(run);
@@ -39,8 +30,7 @@ export class SlotHandle extends Handle {
   protected open(): unknown {
     const { run, slot } = this;
     const access = run.access!;
-    const id = run.vector[this.field]!;
-    const value = slot.values.values[id];
+    const value = slot.values.values[run.vector[this.field]!];
     const mode = Array.isArray(value) && access.proxies === 'all' ? access.listModes[slot.field] : 'copied';
     // A question knows only the slot's own field, and not that of the state after a step.
     if (!mode && this.field === slot.field) {
@@ -52,27 +42,22 @@ export class SlotHandle extends Handle {
     if (mode === 'guarded' && !access.needsFrozenLists) {
       this.opened = 'guarded';
       run.guardedLists[run.guardedCount++] = this.guardedList;
-      return this.guardedList.open(id, value as unknown[], access.isReadOnly);
+      return this.guardedList.open(value as unknown[]);
     }
     this.opened = 'whole';
+    this.draft = undefined;
     if (typeof value !== 'object' || value === null) return value;
     const hasRecords = hasKeys(value);
     run.hasSeenOrder ||= hasRecords;
     if (access.isReadOnly && !access.isReversed) return value;
-    // Copying a list of scalars is faster than finding out whether an earlier copy is intact.
-    return hasRecords ? this.lend(value, access.isReversed) : copyJson(value);
-  }
-
-  private lend(value: object, isReversed: boolean): unknown {
-    const last = this.loans[Number(isReversed)];
-    const fits = last?.draft.original === value && (last.isClean || last.draft.isPristine());
-    const draft = fits ? last.draft : new Draft(value, isReversed);
-    this.loans[Number(isReversed)] = { draft, isClean: false };
-    return draft.value;
+    // A list of scalars is compared faster than a snapshot is taken.
+    if (!hasRecords) return copyJson(value);
+    this.draft = new Draft(value, access.isReversed);
+    return this.draft.value;
   }
 
   collect(value: unknown): void {
-    const { run, slot, list } = this;
+    const { run, slot, list, draft } = this;
     const opened = this.isOpen ? this.opened : 'no';
     if (opened === 'lazily' && value === list!.proxy) {
       list!.collect();
@@ -80,16 +65,14 @@ export class SlotHandle extends Handle {
     }
     const oldId = run.vector[this.field]!;
     if (opened === 'guarded' && isPlainList(value)) {
-      const id = this.guardedList.close(value);
+      const id = this.guardedList.close(value, oldId);
       if (id !== oldId) run.write(this.field, id);
       return;
     }
     const old = slot.values.values[oldId];
     if (opened === 'whole' && value === old) return;
-    const loan = this.loans[run.access!.isReversed ? 1 : 0];
-    if (opened === 'whole' && loan && loan.draft.original === old && value === loan.draft.value) {
-      loan.isClean = !loan.draft.validateWrites();
-      if (loan.isClean) return;
+    if (opened === 'whole' && draft && value === draft.value) {
+      if (!draft.validateWrites()) return;
     } else if (typeof value === 'object' && value !== null) {
       assertSurvivesCopy(value);
       if (opened === 'whole' && isSameJson(value, old)) return;

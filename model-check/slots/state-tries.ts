@@ -11,8 +11,8 @@ const instances = new WeakMap<Reuse, StateTries>();
 export class StateTries {
   private readonly slots = new Slots();
   private readonly tries: Tries;
-  /** The index of each actor in `slots`, keyed by any object that stands for the actor. */
-  private readonly actors = new Map<object, number>();
+  /** The index of each actor in `slots`, keyed by its name. */
+  private readonly actors = new Map<string, number>();
   private vector = new Int32Array(0);
   /** The state of each actor that `vector` holds. All handlers of an actor get a state one after the other. */
   private encoded: unknown[] = [];
@@ -30,9 +30,9 @@ export class StateTries {
   }
 
   /** @param states a state of each actor, which gives a new actor its shape */
-  add(place: string, owners: readonly object[], states: readonly unknown[], run: Routine['run']): Trie {
-    const actors = owners.map((owner, index) =>
-      this.actors.getOrInsertComputed(owner, () => this.slots.addActor([states[index]])),
+  add(place: string, names: readonly string[], states: readonly unknown[], run: Routine['run']): Trie {
+    const actors = names.map((name, index) =>
+      this.actors.getOrInsertComputed(name, () => this.slots.addActor([states[index]])),
     );
     if (this.vector.length < this.slots.width) {
       this.vector = new Int32Array(this.slots.width);

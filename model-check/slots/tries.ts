@@ -159,7 +159,7 @@ export class Tries {
   private reset(trie: Trie): void {
     trie.generation = this.generation;
     trie.start = this.addNode(CHOICE, /* branchCount */ 1);
-    trie.handles = trie.routine.actors.map((actor) => this.handleOf(actor, trie.isReadOnly));
+    trie.handles = trie.routine.actors.map((actor) => this.handleOf(actor));
     trie.proxies = 'all';
     trie.orderedRuns = 0;
   }
@@ -380,8 +380,6 @@ export class Tries {
       if (!isOnlyCloning(used)) reuse.refuteForHostCall(trie.routine.place);
       // A proxy may have caused the exception, as it does in `structuredClone`.
       if (!observation.isDiscarded) trie.proxies = proxies === 'all' ? 'branches' : 'none';
-      // The function has kept a proxy from an earlier run, for example in a cache.
-      else if (!observation.hasFewerProxies) reuse.refute();
     }
   }
 
@@ -417,9 +415,8 @@ export class Tries {
     decodeStates: () => this.runningTrie!.routine.actors.map((actor) => this.decode(actor)),
   };
 
-  /** A cache may keep what a claim has got, so handlers, which write to their values, have other handles. */
-  private handleOf(actor: number, isReadOnly: boolean): Handle {
-    return this.handles.getOrInsertComputed(2 * actor + Number(isReadOnly), () =>
+  private handleOf(actor: number): Handle {
+    return this.handles.getOrInsertComputed(actor, () =>
       createHandle(this.slots.roots[actor < 0 ? ~actor : actor]!, this.observation, this.offsetOf(actor)),
     );
   }

@@ -2,14 +2,13 @@
 
 import { markSelfValidating } from '../../gateway/field-wrappers.ts';
 import { createRestart } from './crashes.ts';
-import type { Drafts } from './drafts.ts';
 import type { HandlerEvent } from './events.ts';
 import { createGatherStep } from './gather.ts';
 import { HandlerRunner, listHandlerNames } from './handler-runner.ts';
 import { HandlerRuns } from './handler-runs.ts';
 import { withGuardedThis } from './handlers.ts';
 import { validateBehaviour } from './misuse.ts';
-import type { Any, AnyActor, Behaviour, ProtocolActor, Typed } from './types.ts';
+import type { AnyActor, Behaviour, ProtocolActor, Typed } from './types.ts';
 
 export function createActor<S, M extends Typed>(
   name: string,
@@ -41,12 +40,11 @@ export function createActor<S, M extends Typed>(
     rules: [receive, gather, steps].flatMap(listHandlerNames),
     internal: markSelfValidating((state: S) => runner.listEnabledEvents(state)),
     ...(accepts && { accepts }),
-    ...(crash && createRestart(crash, runner.drafts)),
+    ...(crash && createRestart(crash)),
   };
-  draftsByActor.set(actor, runner.drafts);
   const crashRuns =
     crash &&
-    new HandlerRuns(`the handler "crash" of ${name}`, [runner.drafts], /* needsChoice */ true, ([self]) =>
+    new HandlerRuns(`the handler "crash" of ${name}`, [name], /* needsChoice */ true, ([self]) =>
       crash(self),
     );
   if ([receive, gather].flatMap(listHandlerNames).length === 0)
@@ -72,6 +70,3 @@ export function findOwnHandlers(actor: AnyActor): OwnHandlers | undefined {
   const fields = ['name', 'internal', 'restart', 'restartChoices', 'writeBehind', 'stub'] as const;
   return found && fields.every((field) => actor[field] === found.original[field]) ? found : undefined;
 }
-
-/** All actions on an actor share its drafts, so that a state is copied once for many failing guards. */
-export const draftsByActor = new WeakMap<object, Drafts<Any>>();

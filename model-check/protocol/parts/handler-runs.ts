@@ -8,7 +8,7 @@ import { StateTries } from '../../slots/state-tries.ts';
 import type { RunContext, Trie } from '../../slots/tries.ts';
 import { Interner } from '../../tables/interner.ts';
 import { type Choice, forEachAlternative, runAlternative, runWithIndexes } from './choices.ts';
-import { type Drafts, MessageDrafts } from './drafts.ts';
+import { closeDraft, copyGathered, openDraft } from './drafts.ts';
 import { callHandler, refuseLostResult, refusePromise } from './handlers.ts';
 import type { Any, AnyMessage } from './types.ts';
 
@@ -53,21 +53,20 @@ interface Reused {
 
 export class HandlerRuns {
   readonly description: string;
-  private readonly sources: readonly Drafts<Any>[];
+  private readonly actors: readonly string[];
   private readonly needsChoice: boolean;
   private readonly call: Call;
-  private readonly messageDrafts = new MessageDrafts();
   /** A check never uses what an earlier check has observed. */
   private readonly reused = new WeakMap<Reuse, Reused>();
 
   /**
    * @param description names the handler in a warning
-   * @param sources the drafts of each actor whose state the handler gets
+   * @param actors the names of the actors whose states the handler gets
    * @param needsChoice whether the runs must name their choices
    */
-  constructor(description: string, sources: readonly Drafts<Any>[], needsChoice: boolean, call: Call) {
+  constructor(description: string, actors: readonly string[], needsChoice: boolean, call: Call) {
     this.description = description;
-    this.sources = sources;
+    this.actors = actors;
     this.needsChoice = needsChoice;
     this.call = call;
   }
@@ -106,7 +105,7 @@ export class HandlerRuns {
 
     const stateTries = StateTries.of(reuse);
     const trie = reused.tries.getOrInsertComputed(input, () =>
-      stateTries.add(this.description, this.sources, states, (values, context) => {
+      stateTries.add(this.description, this.actors, states, (values, context) => {
         reused.missCount += 1;
         const { choice, sent, hadNoOption } = this.observe(values, input, context, this.needsChoice);
         const id = results.id({ choice, sent });
@@ -158,17 +157,14 @@ export class HandlerRuns {
 
   /** Runs the handler once. The caller determines the results of `choose`. */
   private runOnDrafts(states: readonly unknown[], input: Input): Effect {
-    const { sources } = this;
-    const drafts = new Array<Draft<unknown>>(sources.length);
-    const values = new Array<unknown>(sources.length);
-    for (let index = 0; index < sources.length; index++) {
-      drafts[index] = sources[index]!.open(states[index]);
+    const drafts = new Array<Draft<unknown>>(states.length);
+    const values = new Array<unknown>(states.length);
+    for (let index = 0; index < states.length; index++) {
+      drafts[index] = openDraft(states[index]);
       values[index] = drafts[index]!.value;
     }
     const { isReversed } = drafts[0]!;
-    const copy = (
-      Array.isArray(input) ? this.messageDrafts.copy(input, isReversed) : copyJson(input, isReversed)
-    ) as Input;
+    const copy = Array.isArray(input) ? copyGathered(input, isReversed) : copyJson(input, isReversed);
     const sent: AnyMessage[] = [];
     try {
       refuseLostResult(
@@ -181,8 +177,8 @@ export class HandlerRuns {
       throw error;
     }
     let isChanged = false;
-    for (let index = 0; index < sources.length; index++) {
-      values[index] = sources[index]!.close(drafts[index]!);
+    for (let index = 0; index < states.length; index++) {
+      values[index] = closeDraft(drafts[index]!);
       isChanged ||= values[index] !== states[index];
     }
     return isChanged || sent.length > 0

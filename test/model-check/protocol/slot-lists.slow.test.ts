@@ -1,9 +1,9 @@
-/** A run gets the objects of a list as guards that all runs share. The simple checker gives each run copies. */
-import { inspect } from 'node:util';
+/** A run gets the objects of a list as guards. The simple checker gives each run copies. */
+import { inspect, isDeepStrictEqual } from 'node:util';
 import { afterEach, describe, expect, test, vi } from 'vitest';
 import { check, exploreByReference } from '../../../model-check/index.ts';
-import { Reuse } from '../../../model-check/purity/reuse.ts';
 import { SuccessorFilter } from '../../../model-check/slot-search/successor-filter.ts';
+import { Guard } from '../../../model-check/slots/guard.ts';
 import { GuardedList } from '../../../model-check/slots/guarded-list.ts';
 import { Tries } from '../../../model-check/slots/tries.ts';
 import { budget } from '../../budget.ts';
@@ -108,32 +108,31 @@ describe('random designs with a list of records', () => {
     expect(close.mock.calls.length).toBeGreaterThan(20 * samples.length);
   });
 
-  const { open, findProxy, idOfObject } = prototypeOf(GuardedList) as Any;
-  test.each<[string, string, (this: Any, ...args: Any[]) => unknown]>([
+  const { open, close } = prototypeOf(GuardedList) as Any;
+  test.each<[string, object, string, (this: Any, ...args: Any[]) => unknown]>([
+    ['an assignment is lost', Guard.prototype, 'setField', () => {}],
+    ['a part of a record is a new copy in each read', Guard.prototype, 'findField', () => undefined],
     [
-      'an assignment is not undone',
-      'open',
+      'an assignment is noticed only if the list changes too',
+      GuardedList.prototype,
+      'close',
       function (...args) {
-        for (const { guard } of this.writes.splice(0)) guard.isWritten = false;
-        return open.apply(this, args);
-      },
-    ],
-    [
-      'an assignment is lost',
-      'idOfObject',
-      function (element) {
-        return this.guardsByProxy.get(element)?.elementId ?? idOfObject.call(this, element);
+        this.isTouched = false;
+        return close.apply(this, args);
       },
     ],
     [
       'equal elements share a guard',
-      'findProxy',
-      function (id) {
-        return this.guards.get(id)?.proxy ?? findProxy.call(this, id);
+      GuardedList.prototype,
+      'open',
+      function (list) {
+        const opened = open.call(this, list);
+        if (isDeepStrictEqual(list[0], list[1]) && list.length > 1) opened[1] = opened[0];
+        return opened;
       },
     ],
-  ])('planted fault is detected: %s', async (_, method, fault) => {
-    vi.spyOn(prototypeOf(GuardedList), method).mockImplementation(fault);
+  ])('planted fault is detected: %s', async (_, owner, method, fault) => {
+    vi.spyOn(owner as Any, method).mockImplementation(fault);
     await expect(compareAll()).rejects.toThrow('to deeply equal');
   });
 });
@@ -197,43 +196,6 @@ test('a handler that only reads and assigns the fields of the elements needs no 
   expect(follow.mock.calls.filter(isTwinOfMark)).toEqual([]);
 });
 
-test('the guards of many distinct elements are not all kept', async () => {
-  const { open } = GuardedList.prototype;
-  let mostGuards = 0;
-  vi.spyOn(prototypeOf(GuardedList), 'open').mockImplementation(function (this: Any, ...args: Any) {
-    mostGuards = Math.max(mostGuards, this.guardsByProxy.size);
-    return open.apply(this, args);
-  });
-  const count = ({ jobs }: Any) => {
-    const job = jobs.find(() => true);
-    if (!job) jobs.push({ count: 0 });
-    else if (job.count < 10_000) job.count++;
-  };
-  const report = await checkTuned(alone({ state: { jobs: [] }, steps: { count } }), ONLY_TRIES);
-  expect(report.distinctStates).toBe(10_002);
-  expect(mostGuards).toBeGreaterThan(1000);
-  expect(mostGuards).toBeLessThan(5000);
-});
-
-test('a handler that loses its guards inside try does not get the list of an earlier run', async () => {
-  const steps = {
-    start: ({ jobs }: Any) => jobs.length === 0 && jobs.push({ count: 0 }, { count: 0 }, { count: 0 }),
-    // This handler gets a copy of the list, which is lent again as long as no run has written to it.
-    reset(self: Any) {
-      if (JSON.stringify(self.jobs).includes('5000')) self.jobs = [];
-    },
-    work(self: Any) {
-      let isDone = false;
-      try {
-        isDone = self.jobs.every(() => false) || self.jobs[0].count === 5000;
-      } finally {
-        if (!isDone) self.jobs[0].count++;
-      }
-    },
-  };
-  expect((await check(alone({ state: { jobs: [] }, steps }))).distinctStates).toBe(5002);
-});
-
 test('a guard throws nothing that a cache could take for a result', async () => {
   const cache = new Map();
   const isValid = (job: Any) =>
@@ -282,55 +244,6 @@ test.each<[string, (self: Any) => unknown]>([
   expect([counterexample, distinctStates]).toEqual([undefined, 404]);
 });
 
-describe('a cache that keeps its argument gets the verdict of a plain run', () => {
-  const createCache = (keyOf: (value: Any) => unknown) => {
-    const cache = new Map();
-    return (value: Any) => cache.getOrInsert(keyOf(value), { value }).value;
-  };
-
-  /** The first counter leads the second by 7 at its limit after 33 steps. */
-  const race = (
-    start: () => Any,
-    countOf: (value: Any) => number,
-    raise: (self: Any, name: string) => unknown,
-  ) => {
-    const remember = createCache(countOf);
-    const steps = {
-      lead: (self: Any) => void (countOf(self.first) < 20 && raise(self, 'first')),
-      follow: (self: Any) => void (countOf(self.second) < countOf(self.first) && raise(self, 'second')),
-    };
-    const holds = ({ first, second }: Any) => {
-      const [ahead, behind] = [first, second].map(remember).map(countOf);
-      return ahead! < 20 || ahead! - behind! !== 7;
-    };
-    return alone({ state: { first: start(), second: start() }, steps }, holds);
-  };
-
-  test.each<[string, Parameters<typeof race>]>([
-    ['a record', [() => ({ count: 0 }), ({ count }) => count, (self, name) => self[name].count++]],
-    ['a list', [() => [], ({ length }) => length, (self, name) => self[name].push(1)]],
-    ['a tuple', [() => [0], ([count]) => count, (self, name) => self[name][0]++]],
-  ])('%s that a claim has got', async (_, parts) => {
-    expect((await check(race(...parts))).counterexample?.length).toBe(33);
-  });
-
-  test('a record that a handler has changed before', async () => {
-    const remember = createCache(({ count }) => count);
-    const step = (self: Any) => {
-      if (self.next.count === 40) return;
-      self.next.count++;
-      self.seen = remember(self.next).count;
-      self.next = { ...self.next };
-    };
-    const design = alone(
-      { state: { next: { count: 0 }, seen: 0 }, steps: { step } },
-      ({ next, seen }) => seen === next.count,
-    );
-    const { counterexample, distinctStates } = await checkTuned(design, ONLY_TRIES);
-    expect([counterexample, distinctStates]).toEqual([undefined, 41]);
-  });
-});
-
 test.each([true, false])('inspect sees the values of a run, with customInspect %s', async (customInspect) => {
   const step = (self: Any) => {
     if (self.row.count < 40) self.row.count++;
@@ -346,14 +259,12 @@ test.each([true, false])('inspect sees the values of a run, with customInspect %
   expect(report.counterexample?.length).toBe(42);
 });
 
-test('a cache that keeps a guard ends the reuse', async () => {
-  const refute = vi.spyOn(Reuse.prototype, 'refute');
+test('a guard that a cache has kept can be stored in a later state', async () => {
   const cache = new Map();
   const find = (self: Any) => {
     if (isRare(self)) self.found = cache.getOrInsert('first', self.jobs[0]);
   };
   expect((await check(grid({ find }))).distinctStates).toBe(41 * 41 + 11 * 18);
-  expect(refute).toHaveBeenCalled();
 });
 
 describe('states of more than two words', () => {
