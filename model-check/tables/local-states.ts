@@ -110,7 +110,7 @@ export class LocalStates<S, M extends Envelope, E> {
     this.actors = system.actors.map((actor, sender) => ({
       actor,
       index: sender,
-      states: knownStates?.[sender] ?? createStateInterner<S>(),
+      states: knownStates?.[sender] ?? createStateInterner<S>(/* keepsOrder */ true),
       locals: [],
       stateIds: new IntArray(),
       sentSets: new IntSetInterner(),
