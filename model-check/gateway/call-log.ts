@@ -284,8 +284,12 @@ function respondsAgainWith(
     noteSystemCall();
     const passed = copies && !callee.makesOwnCopies ? args.map(copies.copy) : args;
     const newResponse = withoutReuse(() => callee.call(passed), /* reversesKeys */ copies !== undefined);
-    const isSame = callee.isInterned ? isSameJson(response, newResponse) : isDeepEqual(response, newResponse);
     if (callee.isViolation) return (response === undefined) === (newResponse === undefined);
+    // A fact often returns its large arguments. `wasModified` compares each of their copies only once.
+    const isSamePart: Comparison = (first, second) =>
+      (second !== undefined && copies?.byOriginal.get(first as object) === second) ||
+      isDeepEqual(first, second, isSamePart);
+    const isSame = (callee.isInterned ? isSameJson : isSamePart)(response, newResponse);
     return isSame || callee.isAlike?.(response as never, newResponse as never) === true;
   } catch (error) {
     if (isLostInCopy(error)) throw toSystemError(() => callee.describeCall(args), error);
