@@ -21,7 +21,7 @@ export class SuccessorFilter {
   /** For each field and each of its values, the packed state that has only this value. */
   private readonly packedValues: readonly IntArray[];
   private readonly recent: Int32Array;
-  private readonly smallStates = new Int32Array(1 << (SMALL_STATE_BITS - 5));
+  private readonly smallStates: Int32Array;
 
   constructor(layout: Layout, recordWords: number) {
     this.layout = layout;
@@ -29,6 +29,7 @@ export class SuccessorFilter {
     this.record = new Int32Array(recordWords);
     this.packedValues = Array.from({ length: layout.fields }, () => new IntArray());
     this.recent = new Int32Array(layout.words << RECENT_BITS);
+    this.smallStates = new Int32Array(layout.words === 2 ? 1 << (SMALL_STATE_BITS - 5) : 0);
   }
 
   get bytes(): number {

@@ -9,6 +9,7 @@ import { mix } from '../containers/bits.ts';
 import { IntArray } from '../containers/int-array.ts';
 import type { KeyOrder } from '../json/key-order.ts';
 import type { ListFunctions } from './list-functions.ts';
+import { isSameList } from './slot-lists.ts';
 import type { Slot } from './slots.ts';
 
 /** How a function gets a list that it cannot get as a `LazyList`: as a `GuardedList`, or else as a deep copy. */
@@ -56,7 +57,7 @@ export class Observation {
 
   start(vector: Int32Array, access: Access): void {
     this.vector = vector;
-    if (!isCopyOf(vector, this.copyOfVector)) this.copyOfVector = copyOf(vector);
+    if (!isSameList(vector, this.copyOfVector)) this.copyOfVector = copyOf(vector);
     this.access = access;
     this.stamp += 1;
     this.log.length = 0;
@@ -100,11 +101,6 @@ export class Observation {
   write(field: number, value: number): void {
     this.writes.pushPair(field, value);
   }
-}
-
-function isCopyOf(vector: Int32Array, copy: readonly number[]): boolean {
-  for (let field = 0; field < vector.length; field++) if (vector[field] !== copy[field]) return false;
-  return true;
 }
 
 /** Is much faster than `slice` and `Array.from`. */

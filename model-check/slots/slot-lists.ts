@@ -57,7 +57,7 @@ export class SlotLists {
   }
 }
 
-export function isSameList<T>(first: readonly T[], second: readonly T[]): boolean {
+export function isSameList<T>(first: ArrayLike<T>, second: ArrayLike<T>): boolean {
   if (first.length !== second.length) return false;
   for (let index = 0; index < first.length; index++) if (first[index] !== second[index]) return false;
   return true;

@@ -2,7 +2,7 @@
  * Warns of functions that compare objects by identity, although the checker keeps only their values. The sampled calls
  * are repeated with arguments in which equal objects are identical, and a different result shows such a comparison.
  */
-import { addField, deepFreeze } from '../../json/canonical.ts';
+import { addField, deepFreeze, isObject } from '../../json/canonical.ts';
 import { isCollection } from '../../json/collections.ts';
 import { isSameJson } from '../../json/equality.ts';
 import type { Warning } from '../../system/warning.ts';
@@ -84,8 +84,6 @@ const listConstants = (declared: Any, path: readonly string[] = []): Constant[] 
       ? listConstants(value, [...path, key])
       : [{ path, key, value }];
   });
-
-const isObject = (value: unknown): boolean => typeof value === 'object' && value !== null;
 
 /** Unlike `copyJson`, this copy keeps the order of the keys and the undefined fields, so only its identity differs. */
 const copyFlat = (value: object): object =>
