@@ -5,9 +5,8 @@
  * keys in the search. The tests for purity repeat the calls on copies whose keys are in reverse order, and so expose a
  * handler that depends on the order.
  */
-import { addField, hasOwnKey } from './canonical.ts';
+import { addField, hasOwnKey, sortedKeys } from './canonical.ts';
 import { type Collection, copyCollection, isCollection, isMap } from './collections.ts';
-import { isBackwards, type KeyOrder, listKeysInOrder } from './key-order.ts';
 import { assertSurvivesCopy } from './plain-data.ts';
 
 type Fields = Record<string, unknown>;
@@ -17,39 +16,40 @@ type Fields = Record<string, unknown>;
  *
  * @param snapshot receives a shallow snapshot of each object and array in the copy
  */
-export function copyJson<T>(value: T, order: KeyOrder = 'sorted', snapshot?: Snapshot): T {
+export function copyJson<T>(value: T, isReversed = false, snapshot?: Snapshot): T {
   if (typeof value !== 'object' || value === null) return value;
   if (Array.isArray(value)) {
     const copy = [...value];
     for (let index = 0; index < copy.length; index++) {
       // With a second read of the element, V8 may deoptimize this function again and again.
       const element = copy[index];
-      if (typeof element === 'object') copy[index] = copyJson(element, order, snapshot);
+      if (typeof element === 'object') copy[index] = copyJson(element, isReversed, snapshot);
     }
     snapshot?.addList(copy);
     return copy as T;
   }
 
   if (isCollection(value)) {
-    const collection = copyCollection(value, (part) => copyJson(part, order, snapshot), isBackwards(order));
+    const collection = copyCollection(value, (part) => copyJson(part, isReversed, snapshot), isReversed);
     snapshot?.addList(listContents(collection), collection);
     return collection as T;
   }
   const copy: Fields = {};
-  // Many records have sorted keys already.
-  if (order === 'sorted' && hasSortedKeys(value)) {
-    for (const key in value) copyField(value[key], key, copy, order, snapshot);
+  // The states of a search come from drafts, so their keys are mostly sorted already.
+  if (!isReversed && hasSortedKeys(value)) {
+    for (const key in value) copyField(value[key], key, copy, isReversed, snapshot);
   } else {
-    for (const key of listKeysInOrder(value, order))
-      copyField((value as Fields)[key], key, copy, order, snapshot);
+    const keys = sortedKeys(value);
+    for (const key of isReversed ? keys.reverse() : keys)
+      copyField((value as Fields)[key], key, copy, isReversed, snapshot);
   }
   snapshot?.addObject(copy);
   return copy as T;
 }
 
-function copyField(part: unknown, key: string, copy: Fields, order: KeyOrder, snapshot?: Snapshot): void {
+function copyField(part: unknown, key: string, copy: Fields, isReversed: boolean, snapshot?: Snapshot): void {
   if (part !== undefined)
-    addField(copy, key, typeof part === 'object' ? copyJson(part, order, snapshot) : part);
+    addField(copy, key, typeof part === 'object' ? copyJson(part, isReversed, snapshot) : part);
 }
 
 const listContents = (collection: Collection): unknown[] =>
@@ -148,13 +148,13 @@ class Snapshot {
 export class Draft<S> {
   readonly original: S;
   readonly value: S;
-  readonly order: KeyOrder;
+  readonly isReversed: boolean;
   private readonly snapshot = new Snapshot();
 
-  constructor(original: S, order: KeyOrder) {
+  constructor(original: S, isReversed: boolean) {
     this.original = original;
-    this.order = order;
-    this.value = copyJson(original, order, this.snapshot);
+    this.isReversed = isReversed;
+    this.value = copyJson(original, isReversed, this.snapshot);
   }
 
   isUntouched(): boolean {

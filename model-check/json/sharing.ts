@@ -9,7 +9,6 @@ import {
 } from './canonical.ts';
 import { type Collection, copyCollection, isCollection, isMap } from './collections.ts';
 import { isSameJson } from './equality.ts';
-import { listPresentKeys, storedOrders } from './key-order.ts';
 
 type Fields = Record<string, unknown>;
 
@@ -19,12 +18,11 @@ type Fields = Record<string, unknown>;
  * in the copy, where `===` could notice the sharing.
  *
  * @param like an earlier result of this function
- * @param keepsOrder whether the records keep the order of their keys, instead of getting the stored order
  * @throws TypeError if the argument is no value
  */
-export function freezeLike<T>(value: T, like?: unknown, keepsOrder = false): T {
+export function freezeLike<T>(value: T, like?: unknown): T {
   try {
-    return freezePart(value, like, keepsOrder);
+    return freezePart(value, like);
   } catch (error) {
     // Only the whole value knows the path of the part that is at fault.
     assertValue(value);
@@ -32,33 +30,27 @@ export function freezeLike<T>(value: T, like?: unknown, keepsOrder = false): T {
   }
 }
 
-function freezePart<T>(value: T, like: unknown, keepsOrder: boolean): T {
+function freezePart<T>(value: T, like: unknown): T {
   if (value === like && value !== undefined) return like as T;
   if (typeof value !== 'object' || value === null) {
     assertValue(value);
     // JSON has no negative zero.
     return (value === 0 ? 0 : value) as T;
   }
-  if (Array.isArray(value)) return freezeList(value, Array.isArray(like) ? like : undefined, keepsOrder) as T;
+  if (Array.isArray(value)) return freezeList(value, Array.isArray(like) ? like : undefined) as T;
   if (!isPlainObject(value)) {
     assertValue(value);
     if (isSameJson(value, like)) return like as T;
     const likeMap = isCollection(like) && isMap(like) ? like : undefined;
     return freezeCollection(
-      copyCollection(value as object as Collection, (part, key) =>
-        freezePart(part, likeMap?.get(key), keepsOrder),
-      ),
+      copyCollection(value as object as Collection, (part, key) => freezePart(part, likeMap?.get(key))),
     ) as T;
   }
   const isLikeRecord = isDeepFrozen(like) && isPlainObject(like);
-  return freezeRecord(value as Fields, isLikeRecord ? (like as Fields) : undefined, keepsOrder) as T;
+  return freezeRecord(value as Fields, isLikeRecord ? (like as Fields) : undefined) as T;
 }
 
-function freezeList(
-  list: readonly unknown[],
-  like: readonly unknown[] | undefined,
-  keepsOrder: boolean,
-): unknown {
+function freezeList(list: readonly unknown[], like: readonly unknown[] | undefined): unknown {
   const { length } = list;
   // `assertValue` refuses a gap, and an empty list that was taken for a map.
   if (length === 0) assertValue(list);
@@ -68,19 +60,19 @@ function freezeList(
     const element = list[index];
     if (element === undefined) assertValue(list);
     const old = like && index < like.length ? like[index] : undefined;
-    copy[index] = freezePart(element, old, keepsOrder);
+    copy[index] = freezePart(element, old);
     isSame &&= copy[index] === old;
   }
   return isSame ? like : freezeWithFrozenParts(copy);
 }
 
-function freezeRecord(record: Fields, like: Fields | undefined, keepsOrder: boolean): unknown {
+function freezeRecord(record: Fields, like: Fields | undefined): unknown {
   if (like && isSameJson(record, like)) return like;
   const copy: Fields = {};
-  const keys = listPresentKeys(record);
-  for (const key of keepsOrder ? keys : storedOrders.arrange(keys)) {
-    const old = like && hasOwnKey.call(like, key) ? like[key] : undefined;
-    addField(copy, key, freezePart(record[key], old, keepsOrder));
+  for (const key in record) {
+    const field = record[key];
+    if (field === undefined || !hasOwnKey.call(record, key)) continue;
+    addField(copy, key, freezePart(field, like && hasOwnKey.call(like, key) ? like[key] : undefined));
   }
   return freezeWithFrozenParts(copy);
 }

@@ -78,7 +78,7 @@ export class ReceiveOnlyActor<S, M extends Envelope, E> {
   private readonly actor: Actor<S, M, E>;
   private readonly stepTests: readonly StepTest<S, M, E>[];
   private readonly crashEvents: readonly Crash[];
-  private readonly states = createStateInterner<S>(/* keepsOrder */ true);
+  private readonly states = createStateInterner<S>();
   private readonly events = new Interner<E | Receive<M>>();
   /**
    * The id of each message's receive event, keyed by object identity because the same objects recur often.

@@ -72,12 +72,14 @@ export function agreesWithTables(
 /**
  * Makes all calls for one state in new tables, which repeat every one of their first calls.
  *
+ * @param known the tables of the search, whose copy of the state may have its keys in another order than the slots have
  * @throws SystemError for the mistake in the system, if the calls show one
  */
-export function explainFailure(system: AnySystem, space: SlotSpace, vector: Int32Array): void {
+export function explainFailure(system: AnySystem, known: Tables, space: SlotSpace, vector: Int32Array): void {
   withoutTries(() => {
     const tables = new SystemTables(system);
-    const locals = toLocals(tables, space.decode(vector), vector);
+    const states = statesIn(known, toLocals(known, space.decode(vector), vector));
+    const locals = toLocals(tables, states, vector);
     tables.checker.evaluate(tables.checker.checkSets.fullSetId, locals, /* depth */ 0);
     tables.stepsFrom(locals);
     tables.globalChecks.recordResults(locals, /* depth */ 0);

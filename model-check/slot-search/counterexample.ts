@@ -56,6 +56,6 @@ export function findPathThroughSlots(search: SlotSearch<Any, Any, Any>, property
   if (path) return path;
   // The general search would find no violation, and might miss the mistake for which the tables disagree.
   search.reuse.confirm();
-  if (lastMarked) explainFailure(search.declared, space, lastMarked);
+  if (lastMarked) explainFailure(search.declared, search, space, lastMarked);
   return search.reuse.refute();
 }

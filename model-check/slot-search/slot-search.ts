@@ -134,7 +134,7 @@ export class SlotSearch<S, M extends Envelope, E> extends BreadthFirstSearch<S, 
       if (error instanceof ShapeChange || error instanceof UnsuitedToSlots || error instanceof ReuseRefuted)
         throw error;
       this.reuse.confirm();
-      explainFailure(this.declared, this.space, this.vector);
+      explainFailure(this.declared, this, this.space, this.vector);
       // The general search tests the order of keys only in a sample of its calls, and so may miss this state.
       if (error instanceof OrderDependence) throw error;
       this.reuse.refute();

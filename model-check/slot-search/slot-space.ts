@@ -3,8 +3,7 @@
 import { mix } from '../containers/bits.ts';
 import { IntArray } from '../containers/int-array.ts';
 import { validateBoolean, validateViolation } from '../gateway/results.ts';
-import { canonical } from '../json/canonical.ts';
-import { copyJson } from '../json/draft.ts';
+import { canonical, type KeyOrder, WritableCopies } from '../json/canonical.ts';
 import { isSameJson } from '../json/equality.ts';
 import { freezeLike } from '../json/sharing.ts';
 import { listsWholeStates } from '../protocol/parts/claims.ts';
@@ -186,9 +185,13 @@ export class SlotSpace {
     } catch (error) {
       if (error instanceof ShapeChange || error instanceof ReuseRefuted) throw error;
       // A comparison by identity may be the cause too, since only the twin gets copies.
-      const states = this.decodeArguments(test, vector);
-      const orders = ['stored', 'stored backwards'] as const;
-      const results = new Set(orders.map((order) => this.tryToRun(test, copyJson(states, order))));
+      const copy = (orders: KeyOrder[]) =>
+        orders.reduce(
+          (states, order) => new WritableCopies(order).copy(states),
+          this.decodeArguments(test, vector),
+        );
+      const copies = [copy(['same']), copy(['sorted']), copy(['sorted', 'reversed'])];
+      const results = new Set(copies.map((states) => this.tryToRun(test, states)));
       throw results.size === 1 ? error : this.blameOrder(test, vector);
     }
     // A write to a frozen value fails silently in sloppy mode, but the twin gets writable values.

@@ -1,4 +1,3 @@
-import { type KeyOrder, listKeysInOrder } from '../json/key-order.ts';
 import { assertSurvivesCopy } from '../json/plain-data.ts';
 import { Handle, type Use } from './handle.ts';
 import { Imitation } from './imitation.ts';
@@ -22,7 +21,8 @@ export class BranchHandle extends Handle {
   /** An empty value that has the length and the inherited fields. */
   readonly blank: object;
   private readonly firstField: number;
-  private readonly ownKeys: Partial<Record<KeyOrder, string[]>> = {};
+  /** The own keys in sorted and in reverse order. */
+  private readonly ownKeys: readonly string[][];
   /** What the latest run has got. */
   private imitation: BranchImitation | undefined;
 
@@ -34,15 +34,15 @@ export class BranchHandle extends Handle {
     this.childrenByKey = new Map(keys.map((key, index) => [key, this.children[index]!]));
     this.blank = isList ? new Array(keys.length) : {};
     this.firstField = offset + listFields(branch)[0]!;
+    this.ownKeys = [keys, keys.toReversed()].map((order) =>
+      isList ? [...keys, 'length'] : asOwnKeys(order),
+    );
   }
 
   listKeys(): string[] {
-    const { run, branch, ownKeys } = this;
-    if (branch.isList) return [...branch.keys, 'length'];
-    run.hasSeenOrder = true;
-    const { order } = run.access!;
-    ownKeys[order] ??= asOwnKeys(listKeysInOrder(branch.build(branch.keys.map(() => null)), order));
-    return ownKeys[order];
+    const { run } = this;
+    run.hasSeenOrder ||= !this.branch.isList;
+    return this.ownKeys[Number(run.access!.isReversed)]!;
   }
 
   protected open(): unknown {

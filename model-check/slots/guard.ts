@@ -1,6 +1,5 @@
-import { addField, hasOwnKey, isPlainObject } from '../json/canonical.ts';
+import { addField, hasOwnKey, isPlainObject, sortedKeys } from '../json/canonical.ts';
 import { copyJson } from '../json/draft.ts';
-import { listKeysInOrder } from '../json/key-order.ts';
 import { assertSurvivesCopy } from '../json/plain-data.ts';
 import { Imitation } from './imitation.ts';
 import type { Observation } from './observation.ts';
@@ -72,9 +71,9 @@ export class Guard extends Imitation {
   private open(part: object): object {
     if (isPlainObject(part)) return new Guard(this.owner, part).proxy;
     const { run } = this;
-    const { order } = run.access!;
+    const { isReadOnly, isReversed } = run.access!;
     run.hasSeenOrder ||= hasKeys(part);
-    return order === 'stored' ? part : copyJson(part, order);
+    return isReadOnly && !isReversed ? part : copyJson(part, isReversed);
   }
 
   private findField(key: string | symbol): Field | undefined {
@@ -105,7 +104,8 @@ export class Guard extends Imitation {
   override ownKeys(): ArrayLike<string | symbol> {
     if (!this.isImitating) return super.ownKeys();
     this.owner.noteListing();
-    return asOwnKeys(listKeysInOrder(this.old, this.run.access!.order));
+    const keys = sortedKeys(this.old);
+    return asOwnKeys(this.run.access!.isReversed ? keys.reverse() : keys);
   }
 
   override getOwnPropertyDescriptor(target: object, key: string | symbol): PropertyDescriptor | undefined {

@@ -31,7 +31,9 @@ export class GuardedList implements GuardOwner {
   }
 
   noteListing(): void {
-    if (++this.listings > MAX_LISTINGS) this.giveUp();
+    // A claim gets the order in which a record was written, so that it fails the comparison with its twin if it relies
+    // on that order.
+    if (this.run.access!.isReadOnly || ++this.listings > MAX_LISTINGS) this.giveUp();
     this.run.hasSeenOrder = true;
   }
 

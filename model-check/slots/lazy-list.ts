@@ -97,9 +97,9 @@ export class LazyList extends Imitation {
     this.ask(index);
     const original = old[index];
     run.hasSeenOrder ||= hasKeys(original);
-    const { order } = run.access!;
-    const needsDraft = typeof original === 'object' && order !== 'stored';
-    const draft = needsDraft ? new Draft(original, order) : undefined;
+    const { isReadOnly, isReversed } = run.access!;
+    const needsDraft = typeof original === 'object' && (!isReadOnly || isReversed);
+    const draft = needsDraft ? new Draft(original, isReversed) : undefined;
     const element = { index, value: draft ? draft.value : original, draft };
     this.elements = elements === NONE ? [element] : [...elements, element];
     return element.value;

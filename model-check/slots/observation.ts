@@ -7,7 +7,6 @@
 
 import { mix } from '../containers/bits.ts';
 import { IntArray } from '../containers/int-array.ts';
-import type { KeyOrder } from '../json/key-order.ts';
 import type { ListFunctions } from './list-functions.ts';
 import { isSameList } from './slot-lists.ts';
 import type { Slot } from './slots.ts';
@@ -17,11 +16,11 @@ type ListMode = 'guarded' | 'copied';
 
 /** Says how a function gets its arguments. Its runs update the last two fields. */
 export interface Access {
-  /** Whether the function must not write. */
+  /** Whether the function must not write, and so can get frozen values. */
   readonly isReadOnly: boolean;
   readonly needsFrozenLists: boolean;
-  /** In any order but the stored one, the function gets writable copies. */
-  readonly order: KeyOrder;
+  /** Whether it gets writable copies with the keys in reverse order, as in the test of purity. */
+  readonly isReversed: boolean;
   /** How it gets each list that it needs as a whole, indexed by the field of the slot. */
   readonly listModes: (ListMode | undefined)[];
   proxies: 'all' | 'branches' | 'none';

@@ -49,10 +49,10 @@ export class SlotHandle extends Handle {
     if (typeof value !== 'object' || value === null) return value;
     const hasRecords = hasKeys(value);
     run.hasSeenOrder ||= hasRecords;
-    if (access.order === 'stored') return value;
+    if (access.isReadOnly && !access.isReversed) return value;
     // A list of scalars is compared faster than a snapshot is taken.
     if (!hasRecords) return copyJson(value);
-    this.draft = new Draft(value, access.order);
+    this.draft = new Draft(value, access.isReversed);
     return this.draft.value;
   }
 

@@ -5,7 +5,6 @@
  */
 
 import { addField, freezeWithFrozenParts, hasOwnKey, isPlainObject, sortedKeys } from '../json/canonical.ts';
-import { storedOrders } from '../json/key-order.ts';
 import { createStateInterner } from '../tables/interner.ts';
 import { SlotLists } from './slot-lists.ts';
 
@@ -38,14 +37,11 @@ export class Branch {
   readonly children: Part[] = [];
   /** The list that holds this branch, which is `Slots.roots` or the `children` of another branch. */
   readonly siblings: Part[];
-  /** The indexes of a record's keys in the stored order. */
-  private readonly order: readonly number[];
 
   constructor(sample: object, siblings: Part[]) {
     this.isList = Array.isArray(sample);
     this.keys = listKeys(sample);
     this.siblings = siblings;
-    this.order = this.isList ? [] : storedOrders.arrange(this.keys).map((key) => this.keys.indexOf(key));
   }
 
   fits(value: unknown): value is Fields {
@@ -62,7 +58,7 @@ export class Branch {
   build(values: unknown[]): object {
     if (this.isList) return freezeWithFrozenParts(values);
     const record: Fields = {};
-    for (const index of this.order) addField(record, this.keys[index]!, values[index]);
+    for (let index = 0; index < values.length; index++) addField(record, this.keys[index]!, values[index]);
     return freezeWithFrozenParts(record);
   }
 }

@@ -11,7 +11,6 @@ import { IntArray } from '../containers/int-array.ts';
 import { PairTable } from '../containers/pair-table.ts';
 import { noteSystemCall } from '../gateway/call-count.ts';
 import { copyJson } from '../json/draft.ts';
-import { isBackwards } from '../json/key-order.ts';
 import type { Reuse } from '../purity/reuse.ts';
 import { createHandle } from './branch-handle.ts';
 import type { Handle } from './handle.ts';
@@ -113,7 +112,7 @@ export class Tries {
     return {
       isReadOnly: routine.isReadOnly,
       needsFrozenLists: routine.needsFrozenLists ?? false,
-      order: routine.isReadOnly ? 'stored' : 'sorted',
+      isReversed: false,
       listModes: [],
       proxies: 'all',
       routine,
@@ -126,8 +125,7 @@ export class Tries {
 
   /** Returns a trie whose routine gets its keys in reverse order, which must make no difference. */
   addTwin({ routine, listModes }: Trie): Trie {
-    const order = routine.isReadOnly ? 'stored backwards' : 'sorted backwards';
-    return Object.assign(this.add(routine), { order, listModes });
+    return Object.assign(this.add(routine), { isReversed: true, listModes });
   }
 
   /** Merges a branch of the slots, and forgets all that depends on the old shape. */
@@ -239,7 +237,7 @@ export class Tries {
     while (indexes.length > 0) indexes.pop();
     for (let call = 1; call <= depth; call++) indexes.push(this.options[call]!);
     const result = this.observe(trie);
-    if (!isBackwards(trie.order)) trie.routine.onRun?.(this.observation.hashCourse(), this.vector);
+    if (!trie.isReversed) trie.routine.onRun?.(this.observation.hashCourse(), this.vector);
     const { log, writes, hasSeenOrder } = this.observation;
     if (hasSeenOrder) trie.orderedRuns = (trie.orderedRuns + this.hashRun(result)) | 0;
     // No other state has the same values in all slots, so such a run would never be looked up again.
@@ -387,7 +385,7 @@ export class Tries {
 
   private runOnce(trie: Trie): number {
     const { observation } = this;
-    const { routine, handles, order } = trie;
+    const { routine, handles, isReadOnly, isReversed } = trie;
     const { actors } = routine;
     noteSystemCall();
     this.runningTrie = trie;
@@ -399,7 +397,7 @@ export class Tries {
       states[index] = trie.proxies === 'none' ? this.readAll(actors[index]!, trie) : handles[index]!.read();
     const result = routine.run(states, this.context);
     if (observation.isDiscarded || result < 0) return result;
-    if (order === 'stored')
+    if (isReadOnly && !isReversed)
       for (let index = 0; index < observation.guardedCount; index++)
         observation.guardedLists[index]!.discardIfChanged();
     else for (let index = 0; index < actors.length; index++) handles[index]!.collect(states[index]);
@@ -424,11 +422,12 @@ export class Tries {
   }
 
   /** Returns an actor's state without any proxy, and counts all its slots as read. */
-  private readAll(actor: number, { order }: Trie): unknown {
+  private readAll(actor: number, trie: Trie): unknown {
+    const { isReadOnly, isReversed } = trie;
     this.observation.hasSeenOrder = true;
     for (const field of listFields(this.slots.roots[actor < 0 ? ~actor : actor]!))
       this.observation.log.push(this.offsetOf(actor) + field);
-    return order === 'stored' ? this.decode(actor) : copyJson(this.decode(actor), order);
+    return isReadOnly && !isReversed ? this.decode(actor) : copyJson(this.decode(actor), isReversed);
   }
 
   private decode(actor: number): unknown {

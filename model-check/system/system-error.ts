@@ -35,7 +35,7 @@ export class ImpureFunction extends SystemError {}
 export class OrderDependence extends SystemError {
   constructor(call: string) {
     super(
-      `${call}: the result depends on the order of an object's keys; equal values must give the same result, so sort what Object.keys, Object.values or Object.entries returns, and what a Set or a Map lists, and compare a record and a constant with isDeepStrictEqual instead of JSON.stringify`,
+      `${call}: the result depends on the order of an object's keys; equal values must give the same result, so sort what Object.keys, Object.values or Object.entries returns, and what a Set or a Map lists, and compare records with isDeepStrictEqual instead of JSON.stringify`,
     );
   }
 }

@@ -110,7 +110,7 @@ export class LocalStates<S, M extends Envelope, E> {
     this.actors = system.actors.map((actor, sender) => ({
       actor,
       index: sender,
-      states: knownStates?.[sender] ?? createStateInterner<S>(/* keepsOrder */ true),
+      states: knownStates?.[sender] ?? createStateInterner<S>(),
       locals: [],
       stateIds: new IntArray(),
       sentSets: new IntSetInterner(),

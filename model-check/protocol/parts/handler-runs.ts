@@ -163,8 +163,8 @@ export class HandlerRuns {
       drafts[index] = openDraft(states[index]);
       values[index] = drafts[index]!.value;
     }
-    const { order } = drafts[0]!;
-    const copy = Array.isArray(input) ? copyGathered(input, order) : copyJson(input, order);
+    const { isReversed } = drafts[0]!;
+    const copy = Array.isArray(input) ? copyGathered(input, isReversed) : copyJson(input, isReversed);
     const sent: AnyMessage[] = [];
     try {
       refuseLostResult(

@@ -192,8 +192,7 @@ test('a handler that only reads and assigns the fields of the elements needs no 
     if (isRare(self)) self.jobs[0].q = 2;
   };
   expect((await check(grid({ mark }))).distinctStates).toBe(41 * 41 + 11 * 18);
-  const isTwinOfMark = ([{ routine, order }]: Any) =>
-    order === 'sorted backwards' && routine.place.includes('mark');
+  const isTwinOfMark = ([{ routine, isReversed }]: Any) => isReversed && routine.place.includes('mark');
   expect(follow.mock.calls.filter(isTwinOfMark)).toEqual([]);
 });
 

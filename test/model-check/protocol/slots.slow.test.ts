@@ -210,7 +210,7 @@ test('a handler that reads a record is compared with its twin only while they ma
     if (Object.keys(self).length === 2) countToTwo(row);
   });
   expect(await check(design)).toMatchObject({ verdict: 'holds', distinctStates: 3 ** 7 });
-  const twinCalls = follow.mock.calls.filter(([trie]) => trie.order === 'sorted backwards');
+  const twinCalls = follow.mock.calls.filter(([trie]) => trie.isReversed && !trie.isReadOnly);
   expect(twinCalls.length).toBeGreaterThan(0);
   expect(twinCalls.length).toBeLessThan(50);
 });
