@@ -20,13 +20,15 @@ export function createSymmetries(names: readonly string[]): Symmetries {
       return new Map([...value].map(([key, part]) => [rename(key, permutation), rename(part, permutation)]));
     }
     if (!Array.isArray(value)) {
+      const keys = Object.keys(value);
+      const entries = keys.map(
+        (key) => [getOwn(permutation, key) ?? key, value[key as keyof object]] as const,
+      );
+      // A handler would leave these keys sorted, and equal records must not differ in their texts.
+      if (keys.some((key) => names.includes(key)))
+        entries.sort(([first], [second]) => (first < second ? -1 : 1));
       const fields: Record<string, unknown> = {};
-      for (const key of Object.keys(value))
-        addField(
-          fields,
-          getOwn(permutation, key) ?? key,
-          rename(value[key as keyof typeof value], permutation),
-        );
+      for (const [key, part] of entries) addField(fields, key, rename(part, permutation));
       return fields;
     }
     const renamed = value.map((part) => rename(part, permutation));

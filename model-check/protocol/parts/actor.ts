@@ -8,7 +8,8 @@ import { HandlerRunner, listHandlerNames } from './handler-runner.ts';
 import { HandlerRuns } from './handler-runs.ts';
 import { withGuardedThis } from './handlers.ts';
 import { validateBehaviour } from './misuse.ts';
-import type { AnyActor, Behaviour, ProtocolActor, Typed } from './types.ts';
+import { callInBothOrders } from './sorted-twins.ts';
+import type { Any, AnyActor, Behaviour, ProtocolActor, Typed } from './types.ts';
 
 export function createActor<S, M extends Typed>(
   name: string,
@@ -39,7 +40,15 @@ export function createActor<S, M extends Typed>(
     gathers: gatherStep ? [gatherStep] : [],
     rules: [receive, gather, steps].flatMap(listHandlerNames),
     internal: markSelfValidating((state: S) => runner.listEnabledEvents(state)),
-    ...(accepts && { accepts }),
+    ...(accepts && {
+      accepts: (state, message) =>
+        callInBothOrders(
+          `accepts of ${name}`,
+          (values) => accepts(values[0] as S, values[1] as Any),
+          [state, message],
+          Object.is,
+        ),
+    }),
     ...(crash && createRestart(crash)),
   };
   const crashRuns =

@@ -16,10 +16,13 @@ import type {
   StateConstraint,
 } from '../../system/system.ts';
 import { expectFunction, expectName, expectThat, expectViews, isNameList, preview } from './misuse.ts';
+import { callInBothOrders } from './sorted-twins.ts';
 import type { Any, FairnessOptions, StatesOf, StateTest, View } from './types.ts';
 
 /** A user's function of the states of some actors. */
 export interface Reader {
+  /** Names the function in an error. */
+  readonly place: string;
   readonly views: readonly View[];
   readonly read: (...states: Any) => unknown;
   /** Whether `read` takes two lists of states, from before and after a step, instead of the states themselves. */
@@ -92,8 +95,10 @@ export const listsWholeStates = (fact: Fact<Any, Any>): boolean => factsOfWholeS
 /** Facts that have the same function as their view share the table of that view. */
 const viewWholeState: Fact<Any, Any>['view'] = markAsOwn(({ state }) => [state]);
 
-function readView({ pick }: View, state: unknown): unknown {
-  const value = pick ? pick(state) : state;
+function readView({ name, pick }: View, state: unknown): unknown {
+  const value = pick
+    ? callInBothOrders(`a view of ${name}`, ([each]) => pick(each), [state], isSameJson)
+    : state;
   return value === undefined ? UNDEFINED_VIEW : value;
 }
 
@@ -118,19 +123,22 @@ export function createReader(
     read,
     views.map((view) => view.name),
   );
-  return { views, read };
+  return { place: `"${name}"`, views, read };
 }
 
 /** Turns a reader into a predicate. A string says what is wrong, and so counts as false. */
-export function toPredicate({ views, read }: Reader): Predicate<Any, Any> {
+export function toPredicate({ place, views, read }: Reader): Predicate<Any, Any> {
+  const call = (values: readonly unknown[]) => read(...toArguments(values));
   return {
     facts: [createFact(views)],
     holds: (values) => {
-      const result = read(...toArguments(values));
+      const result = callInBothOrders(place, call, values as unknown[], isSameVerdict);
       return typeof result !== 'string' && (result as boolean);
     },
   };
 }
+
+const isSameVerdict = (first: unknown, second: unknown): boolean => (first === true) === (second === true);
 
 /** Like `toPredicate`, but keeps the string for the report. */
 export function toDestination(reader: Reader): Destination<Any, Any> {
@@ -172,8 +180,9 @@ export function always<const Actors extends readonly View[]>(
 ): ProtocolProperty {
   const reader = createReader('always', name, actors, holds);
   const hasPicks = actors.some(({ pick }) => pick);
+  const call = (values: readonly unknown[]) => reader.read(...(hasPicks ? toArguments(values) : values));
   const check = (values: unknown) => {
-    const result = reader.read(...(hasPicks ? toArguments(values) : (values as unknown[])));
+    const result = callInBothOrders(reader.place, call, values as unknown[], isSameVerdict);
     return result === true ? undefined : explain(result, values);
   };
   const explain = (result: unknown, values: unknown) => {
@@ -202,14 +211,20 @@ export function everyStep<const Actors extends readonly View[]>(
   expectViews(`everyStep "${name}"`, actors);
   expectFunction(`everyStep "${name}"`, holds, ['the states before', 'the states after']);
   const fact = createFact(actors);
+  const place = `"${name}"`;
+  const call = (values: readonly unknown[]) =>
+    holds(
+      toArguments(values.slice(0, actors.length)) as Any,
+      toArguments(values.slice(actors.length)) as Any,
+    );
   const check = (before: unknown, after: unknown) =>
     toViolation(
-      holds(toArguments(before) as Any, toArguments(after) as Any),
+      callInBothOrders(place, call, [...(before as unknown[]), ...(after as unknown[])], isSameVerdict),
       () =>
         `before the step, ${describeStates(actors, before)}; after the step, ${describeStates(actors, after)}`,
     );
   const requirement = createRequirement(name, {
-    readers: [{ views: actors, read: holds, takesLists: true }],
+    readers: [{ place, views: actors, read: holds, takesLists: true }],
   });
   const [actor, ...others] = fact.of;
   const globalStep: GlobalStep = { facts: [fact], check: ([before], [after]) => check(before, after) };

@@ -129,7 +129,12 @@ export function linearizable<State, Input>(
   // The review of the search calls `read`. It thereby sees an output that is undefined, which is taken for no output.
   const read = (...lists: (readonly Operation[])[]) => lists.flat().map((operation) => 'output' in operation);
   return {
-    ...createRequirement(name, { readers: [{ views: clients, read }], observer, noteJointChanges, model }),
+    ...createRequirement(name, {
+      readers: [{ place: `"${name}"`, views: clients, read }],
+      observer,
+      noteJointChanges,
+      model,
+    }),
     clauses: [{ facts: [violation], check: (text) => (text as string | null) ?? undefined }],
   };
 }

@@ -93,8 +93,8 @@ export function leadsTo<const Actors extends readonly View[]>(
       throw new TypeError(`the condition returns ${JSON.stringify(result)}: expected true or false`);
     return result;
   };
-  const { views, read } = createReader('leadsTo', name, actors, condition);
-  const whenever = { views, read: readCondition };
+  const { place, views, read } = createReader('leadsTo', name, actors, condition);
+  const whenever = { place, views, read: readCondition };
   const goalReader = createReader('leadsTo', name, actors, goal);
   if (fairness !== undefined) validateFairness(`leadsTo "${name}"`, fairness);
   return createLivenessProperty(name, [goalReader, whenever], fairness);

@@ -3,7 +3,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { describe, expect, test } from 'vitest';
 import { check } from '../../../model-check/index.ts';
 import type { Any } from '../untyped.ts';
-import { actor, alone, always, choose, eventually, system } from './helpers.ts';
+import { actor, alone, always, choose, eventually, everyStep, sometimes, system, view } from './helpers.ts';
 
 const ORDER = "depends on the order of an object's keys";
 const createEntry = () => ({ term: 1, command: 'x' });
@@ -49,8 +49,8 @@ describe.each([
     await expect(check(createDesign(delay, haveSameText))).rejects.toThrow(ORDER);
   });
 
-  test('a property does not hold because the texts differ', async () => {
-    const design = createDesign(0, (original, copy) => !haveSameText(original, copy));
+  test.each([0, 3000])('a property does not hold because the texts differ, after %i steps', async (delay) => {
+    const design = createDesign(delay, (original, copy) => !haveSameText(original, copy));
     await expect(check(design)).rejects.toThrow(ORDER);
   });
 
@@ -59,11 +59,6 @@ describe.each([
     const design = createDesign(0, (original, copy) => !isDeepStrictEqual(original, copy));
     expect((await check(design)).verdict).toBe('violated');
   });
-});
-
-test('a design without messages is also refused if the texts make a property hold in one late state', async () => {
-  const design = inOneActor(3000, (original, copy) => !haveSameText(original, copy));
-  await expect(check(design)).rejects.toThrow(ORDER);
 });
 
 test('a design without messages is also refused if the texts decide a liveness property', async () => {
@@ -82,4 +77,61 @@ test('a design without messages is also refused if the texts hide a rare duplica
   await expect(check(alone({ state: { log: [] }, steps: { append } }, hasNoDuplicate))).rejects.toThrow(
     ORDER,
   );
+});
+
+describe('a design with messages is refused if the texts differ in one late call', () => {
+  /** The leader's entry comes back as a sorted copy after 3,000 steps, and then has a duplicate for one step. */
+  function withEcho(createClaim: (leader: Any) => Any) {
+    const step = (self: Any, send: Any) => {
+      if (self.time === 3000) {
+        self.log.push(createEntry());
+        send('leader', { type: 'echo', entry: self.log[0] });
+      }
+      if (self.time <= 3000) self.time++;
+    };
+    const echo = (self: Any, { entry }: Any) => {
+      if (self.log.length === 1) self.log.push(entry);
+    };
+    const leader = actor('leader', { state: { time: 0, log: [] }, steps: { step }, receive: { echo } });
+    return system('echo', { actors: [leader], properties: [createClaim(leader)] });
+  }
+  const hasDuplicate = ({ log }: Any) => log.length === 2 && haveSameText(log[0], log[1]);
+
+  test.each<[string, (leader: Any) => Any]>([
+    ['an invariant', (leader) => always('unique', [leader], (self: Any) => !hasDuplicate(self))],
+    ['a view', (leader) => always('unique', [view(leader, hasDuplicate)], (isBad: Any) => !isBad)],
+    [
+      'a property of steps',
+      (leader) => everyStep('unique', [leader], (_: Any, [self]: Any) => !hasDuplicate(self)),
+    ],
+    ['a coverage goal', (leader) => sometimes('duplicate', [leader], hasDuplicate)],
+  ])('of %s', async (_, createClaim) => {
+    await expect(check(withEcho(createClaim))).rejects.toThrow(ORDER);
+  });
+});
+
+test('records keyed by interchangeable names have equal texts with symmetry', async () => {
+  const names = ['a', 'b', 'c'];
+  const actors = names.map((name) => {
+    const vote = (self: Any, send: Any) => {
+      if (!self.hasVoted) send(names, { type: 'vote' });
+      self.hasVoted = true;
+    };
+    const state = { hasVoted: false, votes: { a: 0, b: 0, c: 0 } };
+    const count = ({ votes }: Any, { from }: Any) => {
+      votes[from] = 1;
+    };
+    return actor(name, { state, steps: { vote }, receive: { vote: count } });
+  });
+  const agree = (...states: Any[]) =>
+    states.some(({ votes }) => Object.values(votes).includes(0)) ||
+    states.every(({ votes }) => haveSameText(votes, states[0].votes));
+  const design = system('votes', {
+    actors,
+    interchangeable: names,
+    properties: [always('agree', actors, agree)],
+  });
+  const { counterexample, distinctStates } = await check(design, { symmetry: true });
+  expect(counterexample).toBeUndefined();
+  expect(distinctStates).toBeLessThan((await check(design)).distinctStates);
 });

@@ -1,0 +1,85 @@
+/**
+ * A handler gets copies with sorted keys, whereas a literal is stored as it was written, so equal records in a state can
+ * differ in the order of their keys. That may matter in one rare state, such as the first with a duplicate, which a
+ * sample would miss. A function that gets an unsorted record is therefore called with sorted keys too.
+ */
+import {
+  addField,
+  canonical,
+  freezeCollection,
+  freezeWithFrozenParts,
+  isDeepFrozen,
+  isPlainObject,
+  sortedKeys,
+} from '../../json/canonical.ts';
+import { copyCollection, isUnordered } from '../../json/collections.ts';
+import { OrderDependence } from '../../system/system-error.ts';
+
+/** A random function or a counter may disagree with itself by chance, and the tests of purity name that cause. */
+const TRIES = Array.from({ length: 16 });
+
+/**
+ * Returns the result of a call.
+ *
+ * @param place names the function in an error
+ * @throws OrderDependence if the result with sorted keys is not the same
+ */
+export function callInBothOrders<Result>(
+  place: string,
+  call: (values: readonly unknown[]) => Result,
+  values: readonly unknown[],
+  isSame: (first: Result, second: Result) => boolean,
+): Result {
+  const result = call(values);
+  let sorted: unknown[] | undefined;
+  for (let index = 0; index < values.length; index++) {
+    const value = values[index];
+    // The proxies of the slots and the copies of repeated calls are not frozen, and have tests of their own.
+    const twin = isDeepFrozen(value) ? twins.getOrInsertComputed(value, createTwin) : value;
+    if (twin === value) continue;
+    sorted ??= [...values];
+    sorted[index] = twin;
+  }
+  if (!sorted || isSame(result, call(sorted))) return result;
+  const other = sorted;
+  if (!TRIES.every(() => isSame(result, call(values))) || TRIES.some(() => isSame(result, call(other))))
+    return result;
+  throw new OrderDependence(`${place} with ${values.map((value) => canonical(value ?? null)).join(', ')}`);
+}
+
+/** The twin of each argument, and of each part that is not sorted, since states share most of their parts. */
+const twins = new WeakMap<object, object>();
+
+function findTwin(value: unknown): unknown {
+  if (typeof value !== 'object' || value === null) return value;
+  const known = twins.get(value);
+  if (known) return known;
+  const twin = createTwin(value);
+  if (twin !== value) twins.set(value, twin);
+  return twin;
+}
+
+/** Returns the value itself if all its records are sorted. */
+function createTwin(value: object): object {
+  let isSorted = true;
+  const sortPart = (part: unknown) => {
+    const twin = findTwin(part);
+    isSorted &&= twin === part;
+    return twin;
+  };
+  if (Array.isArray(value)) {
+    const list = [...value].map(sortPart);
+    return isSorted ? value : freezeWithFrozenParts(list);
+  }
+  if (isUnordered(value)) {
+    const collection = copyCollection(value, sortPart);
+    return isSorted ? value : freezeCollection(collection);
+  }
+  if (!isPlainObject(value)) return value;
+  const record = {};
+  for (const key of sortedKeys(value)) addField(record, key, sortPart(value[key as keyof object]));
+  const keys = Object.keys(value);
+  return isSorted && Object.keys(record).every((key, index) => key === keys[index])
+    ? value
+    : freezeWithFrozenParts(record);
+}
