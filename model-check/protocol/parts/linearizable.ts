@@ -94,7 +94,9 @@ export function linearizable<State, Input>(
 
   const changesOf = (actor: string, before: unknown, after: unknown) => {
     const client = clients.find((view) => view.name === actor);
-    return client ? listChanges(actor, readOperations(client, before), readOperations(client, after)) : [];
+    // Most steps leave the list as it is, and their states then share it.
+    if (!client || pickOperations(client, before) === pickOperations(client, after)) return [];
+    return listChanges(actor, readOperations(client, before), readOperations(client, after));
   };
   const observer: Observer<Any, Any, Any> = {
     name: `the history for ${name}`,
@@ -139,16 +141,18 @@ export function linearizable<State, Input>(
   };
 }
 
+const pickOperations = ({ pick }: View, state: unknown): unknown => (pick ? pick(state) : state);
+
 /** Returns the operations of a client in a state. */
-export function readOperations({ name, pick }: View, state: unknown): readonly Operation[] {
-  const operations: unknown = pick ? pick(state) : state;
+export function readOperations(client: View, state: unknown): readonly Operation[] {
+  const operations = pickOperations(client, state);
   const isOperation = (value: unknown) =>
     isRecord(value) &&
     value['input'] !== undefined &&
     Object.keys(value).every((key) => ['input', 'output', 'isAborted'].includes(key));
   if (Array.isArray(operations) && operations.every(isOperation)) return operations;
   throw new TypeError(
-    `the operations of ${name}: ${preview(operations)}: expected a list of { input }, each of which later gets the field "output" or "isAborted", and no other`,
+    `the operations of ${client.name}: ${preview(operations)}: expected a list of { input }, each of which later gets the field "output" or "isAborted", and no other`,
   );
 }
 
