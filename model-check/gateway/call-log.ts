@@ -1,4 +1,11 @@
-import { assertValue, frozenCopy, hasOwnKey, partsOf, WritableCopies } from '../json/canonical.ts';
+import {
+  assertValue,
+  frozenCopy,
+  hasOwnKey,
+  type KeyOrder,
+  partsOf,
+  WritableCopies,
+} from '../json/canonical.ts';
 import { areSameCollections, isUnordered } from '../json/collections.ts';
 import { isSameJson } from '../json/equality.ts';
 import { isLostInCopy } from '../json/plain-data.ts';
@@ -92,7 +99,8 @@ export const isKnownPure = (system: object): boolean => KNOWN_PURE in system;
  * recorded calls are therefore repeated in a different order, and must give the same responses. The repeated
  * calls get copies of the arguments. The copies are not frozen, because a write to a frozen object fails
  * silently in sloppy mode and would go unnoticed. Some copies also have their keys in reverse order, since
- * equal values may differ in the order of their keys.
+ * equal values may differ in the order of their keys. Reversing keeps such values different from each other, so a
+ * sampled call, such as that of a claim which compares two actors, is also repeated with sorted keys.
  */
 export class CallLog {
   /**
@@ -152,12 +160,19 @@ export class CallLog {
     const count = this.calls.length / 3;
     const same = new WritableCopies('same');
     const reversed = new WritableCopies('reversed');
+    const sorted = new WritableCopies('sorted');
     const verifyAndDropCopies = () => {
       // No particular call is suspect here. `throwImpurityError` looks for the call that modifies its arguments.
-      for (const copies of [same, reversed]) {
-        if (wasModified(copies)) this.throwImpurityError(/* suspect */ 0);
+      for (const copies of [same, reversed, sorted]) {
+        if (wasModified(copies)) this.throwImpurityError(/* suspect */ 0, copies.order);
         copies.byOriginal.clear();
       }
+    };
+    const repeatCall = (callIndex: number, copies: WritableCopies) => {
+      watch?.forgetUses();
+      const isCorrect = this.repeatsCorrectly(callIndex, copies);
+      if (watch?.used.size) watch.blame(() => this.describeCallAt(callIndex));
+      if (!isCorrect) this.throwImpurityError(callIndex, copies.order);
     };
 
     // The first pass runs backwards, and any further passes alternate in direction.
@@ -169,10 +184,8 @@ export class CallLog {
       for (let index = 0; index < count; index++) {
         const callIndex = pass % 2 === 0 ? count - 1 - index : index;
         const isReversed = count <= MIN_REPEATED_CALLS || callIndex % (1 / REVERSED_KEYS_FRACTION) === 0;
-        watch?.forgetUses();
-        const isCorrect = this.repeatsCorrectly(callIndex, isReversed ? reversed : same);
-        if (watch?.used.size) watch.blame(() => this.describeCallAt(callIndex));
-        if (!isCorrect) this.throwImpurityError(callIndex);
+        repeatCall(callIndex, isReversed ? reversed : same);
+        if (pass === 0 && this.callAt(callIndex)[0].isSampled) repeatCall(callIndex, sorted);
         repeated += 1;
         if (repeated % CALLS_THAT_SHARE_COPIES === 0) verifyAndDropCopies();
         if (repeated % CALLS_PER_YIELD === 0) yield;
@@ -225,9 +238,11 @@ export class CallLog {
    * Finds out why the repetition failed, and throws. The call with the index `suspect` need not be at fault:
    * calls share their copies, so another call may have modified the suspect's arguments.
    */
-  private throwImpurityError(suspect: number): never {
+  private throwImpurityError(suspect: number, failedOrder: KeyOrder): never {
+    // A design reverses the keys of its drafts in every repeated call.
+    const order = failedOrder === 'same' ? 'reversed' : failedOrder;
     for (let callIndex = 0; callIndex < this.calls.length / 3; callIndex++) {
-      const copies = new WritableCopies('reversed');
+      const copies = new WritableCopies(order);
       this.repeatsCorrectly(callIndex, copies);
       const [callee, args] = this.callAt(callIndex);
       if (wasModified(copies))
@@ -242,7 +257,7 @@ export class CallLog {
     const tries = Array.from({ length: 16 });
     if (
       tries.every(() => respondsAgainWith(callee, response, args)) &&
-      !tries.some(() => this.repeatsCorrectly(suspect, new WritableCopies('reversed')))
+      !tries.some(() => this.repeatsCorrectly(suspect, new WritableCopies(order)))
     )
       throw new OrderDependence(description);
     throw new ImpureFunction(

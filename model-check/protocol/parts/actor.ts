@@ -46,7 +46,7 @@ export function createActor<S, M extends Typed>(
           `accepts of ${name}`,
           (values) => accepts(values[0] as S, values[1] as Any),
           [state, message],
-          Object.is,
+          (first, second) => Boolean(first) === Boolean(second),
         ),
     }),
     ...(crash && createRestart(crash)),

@@ -2,7 +2,7 @@
  * Creates the *claims* of a protocol other than liveness and linearizability: invariants, properties of steps,
  * deadlock freedom, scripted runs and coverage goals. State constraints are built in the same way.
  */
-import { canonical } from '../../json/canonical.ts';
+import { assertValue, canonical } from '../../json/canonical.ts';
 import { isSameJson } from '../../json/equality.ts';
 import { markAsOwn } from '../../purity/own-code.ts';
 import type {
@@ -96,10 +96,19 @@ export const listsWholeStates = (fact: Fact<Any, Any>): boolean => factsOfWholeS
 const viewWholeState: Fact<Any, Any>['view'] = markAsOwn(({ state }) => [state]);
 
 function readView({ name, pick }: View, state: unknown): unknown {
-  const value = pick
-    ? callInBothOrders(`a view of ${name}`, ([each]) => pick(each), [state], isSameJson)
-    : state;
-  return value === undefined ? UNDEFINED_VIEW : value;
+  if (!pick) return state;
+  const call = ([each]: readonly unknown[]) => {
+    const value = pick(each);
+    return value === undefined ? UNDEFINED_VIEW : value;
+  };
+  return callInBothOrders(`a view of ${name}`, call, [state], isSameView);
+}
+
+/** @throws TypeError if the views differ because the first is no value, such as a set of records */
+function isSameView(first: unknown, second: unknown): boolean {
+  if (isSameJson(first, second)) return true;
+  assertValue([first]);
+  return false;
 }
 
 function toArguments(values: unknown): unknown[] {
@@ -138,7 +147,8 @@ export function toPredicate({ place, views, read }: Reader): Predicate<Any, Any>
   };
 }
 
-const isSameVerdict = (first: unknown, second: unknown): boolean => (first === true) === (second === true);
+const isMet = (result: unknown): boolean => typeof result !== 'string' && Boolean(result);
+const isSameVerdict = (first: unknown, second: unknown): boolean => isMet(first) === isMet(second);
 
 /** Like `toPredicate`, but keeps the string for the report. */
 export function toDestination(reader: Reader): Destination<Any, Any> {

@@ -40,10 +40,17 @@ export function callInBothOrders<Result>(
     sorted ??= [...values];
     sorted[index] = twin;
   }
-  if (!sorted || isSame(result, call(sorted))) return result;
-  const other = sorted;
-  if (!TRIES.every(() => isSame(result, call(values))) || TRIES.some(() => isSame(result, call(other))))
-    return result;
+  if (!sorted) return result;
+  const agrees = (passed: readonly unknown[]) => {
+    let other: Result;
+    try {
+      other = call(passed);
+    } catch {
+      return false;
+    }
+    return isSame(result, other);
+  };
+  if (agrees(sorted) || !TRIES.every(() => agrees(values)) || TRIES.some(() => agrees(sorted))) return result;
   throw new OrderDependence(`${place} with ${values.map((value) => canonical(value ?? null)).join(', ')}`);
 }
 

@@ -1,4 +1,5 @@
 /** A stored record and a handler's copy of it differ in the order of their keys, which must not decide a verdict. */
+import assert from 'node:assert';
 import { isDeepStrictEqual } from 'node:util';
 import { describe, expect, test } from 'vitest';
 import { check } from '../../../model-check/index.ts';
@@ -104,6 +105,14 @@ describe('a design with messages is refused if the texts differ in one late call
       'a property of steps',
       (leader) => everyStep('unique', [leader], (_: Any, [self]: Any) => !hasDuplicate(self)),
     ],
+    [
+      'a goal that returns a record',
+      (leader) => sometimes('duplicate', [leader], (self: Any) => self.log.find(() => hasDuplicate(self))),
+    ],
+    [
+      'an assertion',
+      (leader) => always('unique', [leader], (self: Any) => assert(!hasDuplicate(self)) ?? true),
+    ],
     ['a coverage goal', (leader) => sometimes('duplicate', [leader], hasDuplicate)],
   ])('of %s', async (_, createClaim) => {
     await expect(check(withEcho(createClaim))).rejects.toThrow(ORDER);
@@ -134,4 +143,33 @@ test('records keyed by interchangeable names have equal texts with symmetry', as
   const { counterexample, distinctStates } = await check(design, { symmetry: true });
   expect(counterexample).toBeUndefined();
   expect(distinctStates).toBeLessThan((await check(design)).distinctStates);
+});
+
+describe('an unsorted record is not blamed', () => {
+  const state = { slots: [{ state: 'free', owner: null }] };
+
+  test('if accepts returns it', async () => {
+    const ask = (self: Any, send: Any) => {
+      if (!self.hasAsked) send('server', { type: 'request' });
+      self.hasAsked = true;
+    };
+    const client = actor('client', { state: { hasAsked: false }, steps: { ask } });
+    const request = ({ slots }: Any, { from }: Any) => {
+      slots[0] = { state: 'taken', owner: from };
+    };
+    const accepts = ({ slots }: Any) => slots.find((slot: Any) => slot.state === 'free');
+    const server = actor('server', { state, accepts, receive: { request } });
+    const properties = [sometimes('taken', [server], ({ slots }: Any) => slots[0].owner !== null)];
+    const report = await check(system('slots', { actors: [client, server], links: 'ordered', properties }));
+    expect(report.distinctStates).toBe(3);
+  });
+
+  test('if a view returns a set of such records', async () => {
+    const server = actor('server', { state });
+    const members = view(server, ({ slots }: Any) => new Set(slots));
+    const properties = [always('small', [members], ({ size }: Any) => size < 2)];
+    await expect(check(system('slots', { actors: [server], properties }))).rejects.toThrow(
+      'an object as a member',
+    );
+  });
 });
