@@ -148,7 +148,10 @@ export function toPredicate({ place, views, read }: Reader): Predicate<Any, Any>
 }
 
 const isMet = (result: unknown): boolean => typeof result !== 'string' && Boolean(result);
-const isSameVerdict = (first: unknown, second: unknown): boolean => isMet(first) === isMet(second);
+
+/** A predicate is met by any truthy value, but an invariant only by true. */
+const isSameVerdict = (first: unknown, second: unknown): boolean =>
+  isMet(first) === isMet(second) && (first === true) === (second === true);
 
 /** Like `toPredicate`, but keeps the string for the report. */
 export function toDestination(reader: Reader): Destination<Any, Any> {

@@ -113,6 +113,10 @@ describe('a design with messages is refused if the texts differ in one late call
       'an assertion',
       (leader) => always('unique', [leader], (self: Any) => assert(!hasDuplicate(self)) ?? true),
     ],
+    [
+      'an invariant that returns the duplicate',
+      (leader) => always('unique', [leader], (self: Any) => !hasDuplicate(self) || self.log[1]),
+    ],
     ['a coverage goal', (leader) => sometimes('duplicate', [leader], hasDuplicate)],
   ])('of %s', async (_, createClaim) => {
     await expect(check(withEcho(createClaim))).rejects.toThrow(ORDER);
