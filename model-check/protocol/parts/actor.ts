@@ -8,7 +8,7 @@ import { HandlerRunner, listHandlerNames } from './handler-runner.ts';
 import { HandlerRuns } from './handler-runs.ts';
 import { withGuardedThis } from './handlers.ts';
 import { validateBehaviour } from './misuse.ts';
-import { callInBothOrders } from './sorted-twins.ts';
+import { callInBothOrders } from './both-orders.ts';
 import type { Any, AnyActor, Behaviour, ProtocolActor, Typed } from './types.ts';
 
 export function createActor<S, M extends Typed>(

@@ -16,7 +16,7 @@ import type {
   StateConstraint,
 } from '../../system/system.ts';
 import { expectFunction, expectName, expectThat, expectViews, isNameList, preview } from './misuse.ts';
-import { callInBothOrders } from './sorted-twins.ts';
+import { callInBothOrders } from './both-orders.ts';
 import type { Any, FairnessOptions, StatesOf, StateTest, View } from './types.ts';
 
 /** A user's function of the states of some actors. */

@@ -35,10 +35,10 @@ export function callInBothOrders<Result>(
   for (let index = 0; index < values.length; index++) {
     const value = values[index];
     // The proxies of the slots and the copies of repeated calls are not frozen, and have tests of their own.
-    const twin = isDeepFrozen(value) ? twins.getOrInsertComputed(value, createTwin) : value;
-    if (twin === value) continue;
+    const form = isDeepFrozen(value) ? sortedForms.getOrInsertComputed(value, sortDeeply) : value;
+    if (form === value) continue;
     sorted ??= [...values];
-    sorted[index] = twin;
+    sorted[index] = form;
   }
   if (!sorted) return result;
   const agrees = (passed: readonly unknown[]) => {
@@ -54,25 +54,25 @@ export function callInBothOrders<Result>(
   throw new OrderDependence(`${place} with ${values.map((value) => canonical(value ?? null)).join(', ')}`);
 }
 
-/** The twin of each argument, and of each part that is not sorted, since states share most of their parts. */
-const twins = new WeakMap<object, object>();
+/** The sorted form of each argument, and of each part that is not sorted, since states share most of their parts. */
+const sortedForms = new WeakMap<object, object>();
 
-function findTwin(value: unknown): unknown {
+function findSorted(value: unknown): unknown {
   if (typeof value !== 'object' || value === null) return value;
-  const known = twins.get(value);
+  const known = sortedForms.get(value);
   if (known) return known;
-  const twin = createTwin(value);
-  if (twin !== value) twins.set(value, twin);
-  return twin;
+  const form = sortDeeply(value);
+  if (form !== value) sortedForms.set(value, form);
+  return form;
 }
 
 /** Returns the value itself if all its records are sorted. */
-function createTwin(value: object): object {
+function sortDeeply(value: object): object {
   let isSorted = true;
   const sortPart = (part: unknown) => {
-    const twin = findTwin(part);
-    isSorted &&= twin === part;
-    return twin;
+    const form = findSorted(part);
+    isSorted &&= form === part;
+    return form;
   };
   if (Array.isArray(value)) {
     const list = [...value].map(sortPart);
