@@ -1,6 +1,7 @@
 /** Creates the checker's actors from the handlers of a protocol. */
 
 import { markSelfValidating } from '../../gateway/field-wrappers.ts';
+import { callInBothOrders } from './both-orders.ts';
 import { createRestart } from './crashes.ts';
 import type { HandlerEvent } from './events.ts';
 import { createGatherStep } from './gather.ts';
@@ -8,7 +9,6 @@ import { HandlerRunner, listHandlerNames } from './handler-runner.ts';
 import { HandlerRuns } from './handler-runs.ts';
 import { withGuardedThis } from './handlers.ts';
 import { validateBehaviour } from './misuse.ts';
-import { callInBothOrders } from './both-orders.ts';
 import type { Any, AnyActor, Behaviour, ProtocolActor, Typed } from './types.ts';
 
 export function createActor<S, M extends Typed>(

@@ -15,8 +15,8 @@ import type {
   Property,
   StateConstraint,
 } from '../../system/system.ts';
-import { expectFunction, expectName, expectThat, expectViews, isNameList, preview } from './misuse.ts';
 import { callInBothOrders } from './both-orders.ts';
+import { expectFunction, expectName, expectThat, expectViews, isNameList, preview } from './misuse.ts';
 import type { Any, FairnessOptions, StatesOf, StateTest, View } from './types.ts';
 
 /** A user's function of the states of some actors. */
